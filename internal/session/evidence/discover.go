@@ -31,7 +31,7 @@ type Discovery struct {
 	WhyNone string
 }
 
-// PassedOver reports whether the search has met a Prometheus that it did not choose.
+// PassedOver reports whether the discovery has found a Prometheus that it did not choose.
 func (d Discovery) PassedOver() bool { return d.WhyNone != "" && d.WhyNone != noneAmongServices }
 
 // Prompt asks the user a question, and returns the answer.

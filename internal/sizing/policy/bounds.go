@@ -22,7 +22,8 @@ type bounds struct {
 
 const cutToBounds = "; cut to the most that is allowed"
 
-// upperBound returns the amount to which a value with these floors is cut, or 0 if the value is not cut.
+// upperBound returns the highest amount that the value may have, or 0 if there is no upper bound. If b.mostYields is
+// true, today's value and the owners' minimum among the floors raise the bound.
 func (b bounds) upperBound(floors []trial.Floor) int64 {
 	most := b.most
 	for _, f := range floors {
@@ -38,7 +39,8 @@ func (c container) searchBounds() bounds {
 	return bounds{owners: c.ownersMinimums(), least: c.Min, most: c.Max, whyCut: cutToBounds, mostYields: true}
 }
 
-// memoryLimitBounds returns the bounds of a memory limit. Without a test, no lower bound raises a limit that stays.
+// memoryLimitBounds returns the lower and upper bounds of a memory limit. If no test has run and today's limit stays,
+// there is no lower bound, so that a bound alone does not raise the limit.
 func (c container) memoryLimitBounds() bounds {
 	b := c.searchBounds()
 	if c.Untested && !c.asksForLowestLimit() {
@@ -48,8 +50,8 @@ func (c container) memoryLimitBounds() bounds {
 	return b
 }
 
-// testedCPUBounds returns the bounds of CPU that is tested as a limit. A Job without a deadline gets no more CPU than
-// today, because nobody has asked for the Job to be faster.
+// testedCPUBounds returns the lower and upper bounds of a CPU amount that trials have tested as a CPU limit. A Job
+// without a deadline gets no more CPU than today, because nobody has asked for the Job to be faster.
 func (c container) testedCPUBounds() bounds {
 	b := c.searchBounds()
 	if today := MostForJob(c.goal, c.Limit); today > 0 && today <= c.Max {
@@ -101,8 +103,9 @@ func (c container) ownersMinimums() []trial.Floor {
 	return floors
 }
 
-// ranges returns what the cluster allows the recommended values. If a quota or the nodes have no room to test today's
-// limit, that lowers no recommended limit.
+// ranges returns the minimums and maximums that the cluster sets for the recommended values, such as those of a
+// LimitRange. A quota or a node that lacks room to test today's limit restricts only the trials, and not the
+// recommendation.
 func (c container) ranges() []trial.Range {
 	all := rangesOf(c.goal, c.Limit)
 	for i, r := range all {
@@ -121,7 +124,8 @@ func rangesOf(g trial.Goal, l trial.Limit) []trial.Range {
 	})
 }
 
-// Testable returns as much of a limit as a quota and the nodes have room for in a trial.
+// Testable returns the given limit, lowered to the highest limit for which the ResourceQuotas and the nodes have room
+// in a trial.
 func Testable(g trial.Goal, l trial.Limit, limit int64) int64 {
 	for _, r := range rangesOf(g, l) {
 		if r.Spare && r.Max > 0 && r.Max < limit {

@@ -45,15 +45,15 @@ func (c container) equalCPUSizes(why string) Sizes {
 	return Sizes{Request: c.sameAsLimit(limit.Amount, why), Limit: limit, Tested: limit}
 }
 
-// staysWithoutCPULimit reports whether the container has no CPU limit, and nothing shows which limit production could
-// bear.
+// staysWithoutCPULimit reports whether a container that has no CPU limit today also gets none. That is so if too little
+// is known about production's CPU usage to choose a limit, and the Pod need not be Guaranteed.
 func (c container) staysWithoutCPULimit() bool {
 	unknown := c.Production.RequestGap != "" || c.testProvesTooLittle() || c.WhyKept != ""
 	return unknown && c.goal.Before.Limit(c.Limit) == 0 && !IsGuaranteed(c.goal)
 }
 
-// testedCPU decides CPU that the trials have tested as a limit: the least that passed plus headroom, a step above each
-// failure, and what production uses.
+// testedCPU decides the CPU amount of a container whose trials ran with that amount as the CPU limit. The result covers
+// the lowest limit that passed plus headroom, a margin above each limit that failed, and production's usage.
 func (c container) testedCPU(s setting) Value {
 	passed := c.earlierResult()
 	if c.Earlier == 0 {
@@ -103,8 +103,8 @@ func (c container) productionsCPUNeeds() []need {
 	return []need{usual, c.loadThatHPAAllows()}
 }
 
-// loadThatHPAAllows returns the need for the load at which the HPA has added no Pod. On a busy node, a Pod with a lower
-// request would never reach the HPA's target. This need never raises today's request.
+// loadThatHPAAllows returns the CPU usage up to which the HPA adds no Pod, as a need for the CPU request. On a busy
+// node, a Pod with a lower request would never reach the HPA's target. This need never raises today's request.
 func (c container) loadThatHPAAllows() need {
 	aim := c.Production.HPAAim
 	peakIsRecorded := aim.Covers >= EnoughPast

@@ -46,7 +46,9 @@ type Gaps struct {
 	MayBePageCache int64
 }
 
-// Sentences returns why the request and why the memory limit may not be lowered. Each is "" if no gap bears on it.
+// Sentences returns two explanations for the resource r: why missing evidence keeps the request from being lowered, and
+// why missing evidence keeps the memory limit from being lowered. An explanation is "" if the evidence for that value
+// is complete.
 func (g Gaps) Sentences(r trial.Resource) (request, limit string) {
 	amount := func(n int64) string { return AmountText(r, float64(n)) }
 	for _, row := range []struct {

@@ -19,8 +19,9 @@ const (
 	heapRounding = 1.1
 )
 
-// DefaultJVM returns the heap of a JVM that only names itself in its log. The JVM's default gives the smallest heap
-// for a limit, so the limit errs on the large side.
+// DefaultJVM returns the heap settings to assume for a container whose log shows that it runs a JVM, but whose heap
+// options are unknown. The result is the JVM's default, a maximum heap of 25% of the memory limit. Assuming so small a
+// share is the safe choice, because it leads to a higher recommended limit.
 func DefaultJVM(container string) *trial.Heap {
 	return &trial.Heap{Container: container, Source: "a JVM", Share: 0.25, Fillable: true}
 }
@@ -36,7 +37,8 @@ func (e Evidence) heapFollowsLimit() bool { return e.Heap != nil && e.Heap.Share
 // isShrinkingJVM reports whether the container is a JVM whose heap gets smaller with its limit.
 func (e Evidence) isShrinkingJVM() bool { return e.heapFollowsLimit() && e.Heap.Fillable }
 
-// restIsFixed reports whether the heap takes all that a higher limit adds, as under Paketo's launcher.
+// restIsFixed reports whether the memory outside the heap has a fixed size, so that raising the limit only enlarges the
+// heap. Paketo's launcher sizes a JVM in this way.
 func (e Evidence) restIsFixed() bool { return e.Heap != nil && e.Heap.Share >= 1 }
 
 // hasProductionsLiveData reports whether production has shown the live data of a JVM whose heap follows the limit.
@@ -66,8 +68,9 @@ func (c container) limitForHeap(size float64) float64 {
 	return float64(mi * sort.Search(int(c.Max)/mi+1, func(n int) bool { return c.Ceiling(int64(n*mi)) >= size }))
 }
 
-// limitWithRoomForHeap returns the lowest limit from least upwards that holds its full heap and the rest. The result is
-// above Max if no allowed limit does.
+// limitWithRoomForHeap returns the lowest memory limit that has room for a full heap plus rest, which is the number of
+// bytes that the container holds outside its heap. The result is no lower than least. The function loops because a
+// higher limit may also enlarge the heap. The result is above Max if no allowed limit has enough room.
 func (c container) limitWithRoomForHeap(least int64, rest float64) int64 {
 	for least <= c.Max && c.Ceiling(least)+rest > float64(least) {
 		least = c.roundUp(c.Ceiling(least) + rest)
@@ -75,9 +78,9 @@ func (c container) limitWithRoomForHeap(least int64, rest float64) int64 {
 	return least
 }
 
-// limitSoFar returns the memory limit that these needs, the lower bounds and the reasons to keep today's limit give.
-// The needs of a heap depend on that limit, because a larger limit may have less room: a JVM takes half of a small
-// limit, whatever its share of a larger limit is.
+// limitSoFar returns the memory limit that would be recommended if the given needs were the only ones. The caller uses
+// that limit to compute the size of the heap, because the heap's share depends on the limit: a JVM takes half of a
+// small limit, whatever its share of a larger limit is.
 func (c container) limitSoFar(needs []need) int64 {
 	d := draft{container: c.withoutOwner(), setting: memoryLimit, needs: needs, bounds: c.memoryLimitBounds()}
 	floors, _ := d.floors()
@@ -125,7 +128,8 @@ func (c container) heapForTestedData() need {
 		"a heap of %s (%s) for %s", c.text(heap), c.Heap.Source, why)
 }
 
-// roomForFullHeap returns the need for a full heap, and beside it the rest with headroom, program files and caches.
+// roomForFullHeap returns the need for a memory limit that has room for a full heap, for the memory outside the heap
+// plus headroom, and for program files and caches.
 func (c container) roomForFullHeap(limitSoFar int64) need {
 	configured, _ := c.configured()
 	rest := c.besideHeap()*(1+c.headroom) + c.Files + configured

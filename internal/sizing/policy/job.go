@@ -34,7 +34,8 @@ func MostForJob(g trial.Goal, l trial.Limit) int64 {
 	return today
 }
 
-// StaysAsToday reports whether a Job that needs more CPU than tooLittle keeps today's CPU, whatever further runs show.
+// StaysAsToday reports whether the search for a Job's CPU can stop, because the Job will keep today's CPU anyway. That
+// is so if tooLittle, the highest amount that was too slow, plus headroom reaches the result of MostForJob.
 func StaysAsToday(g trial.Goal, l trial.Limit, tooLittle int64) bool {
 	today := MostForJob(g, l)
 	return today > 0 && float64(tooLittle)*(1+g.Tuning.Headroom.CPU) >= float64(today)

@@ -140,8 +140,9 @@ func (c container) todaysLimitWithinRanges() (amount int64, why string) {
 	return amount, why
 }
 
-// requestWithoutRatio returns the memory request under the limit if no LimitRange had a maximum ratio. It ignores the
-// usage in the soak, because that usage changes with each soak, and each new limit would need another soak.
+// requestWithoutRatio returns the memory request that the container would get with the given limit, if no LimitRange
+// restricted the ratio of limit to request. It ignores the usage in the soak, because that usage changes with each
+// soak, and each new limit would need another soak.
 func (c container) requestWithoutRatio(limit int64) float64 {
 	c.Used = c.testedMemory()
 	c.goal.Ranges = lists.Map(c.goal.Ranges, func(r trial.Range) trial.Range {
@@ -199,7 +200,8 @@ func (d draft) cpuRequestWithoutUsage() int64 {
 	return cmp.Or(d.goal.Before.Request(d.Limit), d.limitInManifest(), int64(scenarios.ConservativeCPU))
 }
 
-// callerKeepsRequest returns Evidence.WhyKept as a reason to keep today's request, or "" if that field is empty.
+// callerKeepsRequest returns the reason that the caller has given in Evidence.WhyKept for keeping today's request, or
+// "" if the caller has given none.
 func (d draft) callerKeepsRequest() string { return when(d.WhyKept != "", notLowered+d.WhyKept) }
 
 // testShowsNoMemoryUsage returns a reason to keep today's memory request if no trial has measured what the request has
@@ -237,8 +239,8 @@ func (d draft) noLimitIsLargeEnough() string {
 	return when(found, "none, as today: "+use.text)
 }
 
-// needExceedsToday returns a reason to keep today's value if one of the needs is above that value, but is too uncertain
-// to raise the value.
+// needExceedsToday returns a reason not to lower today's request or limit if some evidence points to an even higher
+// amount, but is too uncertain to justify a raise. Memory usage that may be page cache is an example.
 func (d draft) needExceedsToday() string {
 	n, found := lists.Find(d.needs, func(n need) bool { return n.aboveToday })
 	return when(found, notLowered+n.Why)

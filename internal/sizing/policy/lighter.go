@@ -26,8 +26,8 @@ type SoakUse struct {
 	Unpaid float64
 }
 
-// LightestSoak returns the least usage among the soaks that passed, so that a later soak can't take back the finding
-// that the test is lighter than production.
+// LightestSoak returns the usage of the passed soak in which the container used the least. The lowest usage counts so
+// that a later soak can't undo the finding that the test is lighter than production.
 func LightestSoak(trials []trial.Trial, l trial.Limit) SoakUse {
 	var least SoakUse
 	for _, t := range trials {
@@ -58,7 +58,9 @@ func busiestReplica(t trial.Trial, l trial.Limit) float64 {
 	return most
 }
 
-// unpaidMemory returns the highest SoakUse.Unpaid of any replica in the trial.
+// unpaidMemory returns how much more memory a replica of the trial would hold if it were older: the pages that its
+// forked workers still share and will copy, and the program files that another cgroup was charged for. It takes the
+// highest figure of all replicas.
 func unpaidMemory(t trial.Trial, l trial.Limit) float64 {
 	var most float64
 	for _, c := range t.Observation.Containers {
@@ -77,8 +79,9 @@ func unpaidMemory(t trial.Trial, l trial.Limit) float64 {
 	return most
 }
 
-// TestIsLighter reports whether the live Pods use clearly more than the soak did, or would use that at the soak's rate.
-// It is false for a JVM whose live data was measured, because that live data is a need of its own.
+// TestIsLighter reports whether the live Pods use clearly more than the tested Pod did in the soak, either as measured
+// or when scaled to the soak's request rate. It returns false for a JVM whose live data was measured, because the limit
+// then covers that live data directly.
 func (e Evidence) TestIsLighter() bool {
 	if e.hasProductionsLiveData() || e.Soak.Amount == 0 {
 		return false
@@ -95,6 +98,6 @@ func (e Evidence) TestIsLighter() bool {
 	return float64(live.Amount)-e.Soak.Unpaid > max(ClearlyMore*tested, tested+idle)
 }
 
-// testProvesTooLittle reports whether the test is lighter than production, and production was not watched for long
-// enough to stand in for the test.
+// testProvesTooLittle reports whether the live Pods use clearly more than the tested Pod did, while less than a day of
+// their usage is known. Neither source can then justify a lower value.
 func (e Evidence) testProvesTooLittle() bool { return e.TestIsLighter() && !e.Production.coversADay() }

@@ -47,8 +47,9 @@ func (c container) asksForLowestLimit() bool {
 	return c.goal.Tuning.MemoryLimit == scenarios.LowestLimit
 }
 
-// LimitStays reports whether a memory limit is above its request, or is unset beside a request. Only the request costs
-// money, so a lower limit would be a risk that saves nothing. The limit still rises if a need is above it.
+// LimitStays reports whether today's memory limit is kept from falling, because the limit is above the request, or
+// because only the request is set. Only the request costs money, so a lower limit would be a risk that saves nothing.
+// The limit still rises if the container needs more.
 func LimitStays(g trial.Goal, e Evidence) bool {
 	if e.Resource != trial.Memory || g.Tuning.MemoryLimit != scenarios.KeepLimit {
 		return false
@@ -88,7 +89,8 @@ func (c container) testedMemory() Figure {
 	return c.Need
 }
 
-// cachesBesideNeed returns the need for the configured caches and volumes when they are full, beside the tested need.
+// cachesBesideNeed returns the need for a memory limit that has room for the tested usage plus the configured caches
+// and in-memory volumes at their full sizes.
 func (c container) cachesBesideNeed() need {
 	size, names := c.configured()
 	if size == 0 {

@@ -90,14 +90,14 @@ func (c container) mostUsed() usage {
 	return most
 }
 
-// outgrowsAnyLimit reports whether a container without a limit has used more than any limit may be, and whether that
-// usage may be page cache.
+// outgrowsAnyLimit reports whether a container without a memory limit has used more than the upper bound for limits, in
+// a usage figure that may include page cache.
 func (c container) outgrowsAnyLimit(use usage) bool {
 	return c.todaysLimit() == 0 && use.mayBePageCache && use.withHeadroom() > float64(c.Max)
 }
 
-// roomAboveHPAAim returns the need that keeps the memory target of an HPA within reach. A lower target could keep the
-// HPA from scaling in.
+// roomAboveHPAAim returns the need for a memory limit that lies above the usage at which the HPA adds Pods. With a
+// lower limit, the HPA's target would have to fall too, which could keep the HPA from scaling in.
 func (c container) roomAboveHPAAim() need {
 	aim := float64(c.Production.HPAAim.Amount)
 	return c.upToTodaysLimit(aim*limitOverAim, "its HPA aims at "+c.text(aim), plus(limitOverAim-1))
@@ -129,8 +129,8 @@ func (c container) killText() string {
 	return fmt.Sprintf("%s was OOM-killed at %s%s", killed.Source, c.text(float64(killed.Amount)), Since(killed.Ago))
 }
 
-// IsNearlyFull reports whether little of the room is left. With a small headroom it takes a larger share, so that a
-// limit which was just decided is never nearly full.
+// IsNearlyFull reports whether used is close to room, which is the size of a memory limit or a heap. The threshold
+// rises if the headroom is small, so that a limit which Plimsoll has just recommended never counts as nearly full.
 func IsNearlyFull(g trial.Goal, used, room float64) bool {
 	return room > 0 && used >= room*max(nearlyFullShare, 1-g.Tuning.Headroom.Memory/2)
 }
@@ -144,7 +144,8 @@ type fullness struct {
 	hasHeap    bool
 }
 
-// fullness returns how full today's memory limit has been.
+// fullness returns the memory that the live Pods could not reclaim, and the room for that memory under today's limit.
+// If the heap size is known, both figures leave out the heap.
 func (c container) fullness() fullness {
 	today := c.todaysLimit()
 	f := fullness{held: float64(c.Production.Unreclaimable.Amount), room: float64(today)}

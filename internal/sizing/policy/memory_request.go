@@ -18,7 +18,8 @@ const (
 	onFargate = "on Fargate, a Pod gets only what it requests"
 )
 
-// memoryRequest decides the memory request under the new limit.
+// memoryRequest decides the memory request, given the memory limit that was just decided. The rule depends on the case:
+// a container that was not tested, a Pod on Fargate, or an ordinary tested container.
 func (c container) memoryRequest(limit Value) Value {
 	switch {
 	case c.Untested:
@@ -85,8 +86,8 @@ func (c container) heapWillFill(limit int64) bool {
 	return c.Heap != nil && c.Heap.Fillable && (limit > 0 || !c.heapFollowsLimit())
 }
 
-// testedHeapWhenFull returns the need for the heap of a JVM and for the rest. Garbage fills the whole heap sooner or
-// later, unless the collector keeps the heap as small as its live data allows.
+// testedHeapWhenFull returns the need for a memory request that covers a JVM's heap and the memory outside the heap.
+// Garbage fills the whole heap sooner or later, unless the collector keeps the heap as small as its live data allows.
 func (c container) testedHeapWhenFull(limit int64) need {
 	if !c.heapWillFill(limit) {
 		return need{}

@@ -15,8 +15,9 @@ type Misfit struct {
 	Why string
 }
 
-// Misfits returns today's values that are too low, although the trials at those values have passed. It adds no
-// headroom, and lets a request be exceeded by half the headroom, so the values of a search always fit.
+// Misfits returns the requests and limits of today that are too low for the measured usage, although the trials at
+// those values have passed. It adds no headroom, and lets a request be exceeded by half the headroom, so that the
+// values which a search recommends never count as too low.
 func Misfits(g trial.Goal, trials []trial.Trial) []Misfit {
 	var all []Misfit
 	for _, l := range g.Limits {

@@ -42,8 +42,8 @@ type PileUp struct {
 	KilledAt int64
 }
 
-// roomForStall returns the need for the requests that wait in a stall. No trial has run that figure, so it never raises
-// today's limit: whyStallKeepsLimit then keeps today's limit instead.
+// roomForStall returns the need for a memory limit with room for the requests that pile up while a dependency stalls.
+// That amount is an estimate, so it never raises today's limit: whyStallKeepsLimit then keeps today's limit instead.
 func (c container) roomForStall() need {
 	if c.PileUp == nil || c.whyStallKeepsLimit() != "" {
 		return need{}
@@ -151,8 +151,9 @@ func (c container) addedInStall(n int) float64 {
 	return max(realStall*c.addedOnLine(n), least)
 }
 
-// whyUnmeasured returns why it is not known what a stall needs, or "" if it is known. A flat line shows a fixed pool
-// only if the replies came in turns. Otherwise the requests may have reused spare memory, or never reached the server.
+// whyUnmeasured returns why the memory that a stall needs is unknown, or "" if it was measured. If memory stayed flat
+// as requests piled up, that counts as a fixed pool of workers only if the replies came in turns. Otherwise the
+// requests may have reused spare memory, or never reached the server.
 func (c container) whyUnmeasured() string {
 	if c.PileUp.Unmeasured != "" || c.PileUp.InTurns {
 		return c.PileUp.Unmeasured
@@ -163,7 +164,8 @@ func (c container) whyUnmeasured() string {
 	return ""
 }
 
-// addedOnLine returns how much more memory the line has at n requests in flight than at its first point.
+// addedOnLine returns how much memory n requests in flight add, according to the points that the pile-up measured.
+// Beyond the last point, it extrapolates.
 func (c container) addedOnLine(n int) float64 {
 	points := c.PileUp.Line.Points
 	for _, p := range points {
@@ -176,9 +178,9 @@ func (c container) addedOnLine(n int) float64 {
 	return float64(last.Memory-points[0].Memory) + slope*float64(n-last.InFlight) + c.addedBySlowPool()
 }
 
-// slopeOfLine returns the bytes per request at which the line goes on, and whether the line levels off. Spare workers
-// and spare memory hide the first requests, so the last step counts if it is the steepest. That step does not count if
-// a busy server has started all its new workers in it.
+// slopeOfLine returns the bytes per request by which memory is extrapolated beyond the last point of the pile-up, and
+// whether the growth levels off. Spare workers and spare memory hide the first requests, so the last step counts if it
+// is the steepest. That step does not count if a busy server has started all its new workers in it.
 func (c container) slopeOfLine() (bytes float64, levelsOff bool) {
 	line := c.PileUp.Line
 	points := line.Points
@@ -210,7 +212,7 @@ func (c container) slopeOfLine() (bytes float64, levelsOff bool) {
 	return max(whole, end), false
 }
 
-// requestsAfter returns how many requests the steps after the point p have sent.
+// requestsAfter returns the total number of requests that the pile-up sent in its steps after the point p.
 func requestsAfter(points []trial.PileUpPoint, p trial.PileUpPoint) int {
 	sent := 0
 	for _, later := range points {

@@ -63,7 +63,7 @@ type Reading struct {
 	Rate float64
 }
 
-// isKnown reports whether there is such a figure.
+// isKnown reports whether the reading has an amount.
 func (r Reading) isKnown() bool { return r.Amount > 0 }
 
 // ProductionOf returns what the stored facts say about one resource of a container. Run logs and reports store

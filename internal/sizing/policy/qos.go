@@ -30,8 +30,9 @@ func isBurstable(c trial.ContainerSettings) bool {
 	return cmp.Or(c.CPURequest, c.CPULimit) != c.CPULimit || cmp.Or(c.MemoryRequest, c.MemoryLimit) != c.MemoryLimit
 }
 
-// memoryIsEqual reports whether the memory request of a container is to equal its limit, because the Pod is Guaranteed
-// or because the two are equal today. The search of an earlier version has no Tuning.MemoryLimit, and parts the two.
+// memoryIsEqual reports whether the memory request of a container has to equal its limit, because the Pod is Guaranteed
+// or because the two are equal today. A search that an earlier release has stored lacks Tuning.MemoryLimit, and lets
+// the two differ.
 func memoryIsEqual(g trial.Goal, container string) bool {
 	c, _ := g.Before.Of(container)
 	equalToday := c.MemoryLimit > 0 && cmp.Or(c.MemoryRequest, c.MemoryLimit) == c.MemoryLimit
@@ -48,7 +49,9 @@ func cpuMayBurst(g trial.Goal, container string) bool {
 	return g.Tuning.QoS == scenarios.NoCPULimit || (g.Tuning.QoS == scenarios.Keep && burstsToday)
 }
 
-// NeedsQuota reports whether the CPU request of a container is below its limit, and is found by testing it as a limit.
+// NeedsQuota reports whether the trials have to set a CPU limit (a CFS quota) in order to find the CPU request of a
+// container, although the recommended limit will be higher or unset. The quota imitates a full node, on which a Pod
+// gets only the CPU that it requests.
 func NeedsQuota(g trial.Goal, container string) bool {
 	return cpuMayBurst(g, container) && g.Tuning.CPURequest != scenarios.WarmUsage
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// LeastSafe returns the memory limit that the needs give if today's limit does not count, and what the recommended
-// limit covers of a stall. A recommended limit of 0 is not set.
+// LeastSafe returns the lowest memory limit that is safe for the container, whatever today's limit is. The result also
+// says how long a stall the recommended limit covers. A recommended limit of 0 is not set.
 func LeastSafe(g trial.Goal, e Evidence, recommended int64) *trial.SafeLimit {
 	c := newContainer(g, e).withoutOwner()
 	needed, testAlone := c.neededLimit()
@@ -47,7 +47,8 @@ func (c container) neededLimit() (limit Value, testAlone bool) {
 	return c.withoutOwner().memoryLimit(), testAlone
 }
 
-// forget removes a reading that may be page cache. The usual usage stays, even if it has the same figures.
+// forget clears each of production's readings that equals unwanted, which is a reading that may be page cache. It keeps
+// p.Usage, even if that is equal too.
 func (p *Production) forget(unwanted Reading) {
 	for _, r := range p.usages() {
 		if *r == unwanted && r != &p.Usage {

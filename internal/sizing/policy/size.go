@@ -140,7 +140,8 @@ func (d draft) floors() (all []trial.Floor, unchanged bool) {
 // unlimited is the height of a limit that is not set.
 const unlimited = math.MaxInt64
 
-// height returns the amount by which a floor is compared with others. A limit that stays unset is above every amount.
+// height returns the amount by which a floor is compared with other floors. A floor that leaves a limit unset counts as
+// higher than every amount.
 func height(f trial.Floor) int64 { return cmp.Or(f.Amount, unlimited) }
 
 // need is one amount that a value has to cover. The zero need asks for nothing.
@@ -175,11 +176,13 @@ func (c container) roundedUp(source trial.FloorSource, amount float64, why strin
 	return exactly(source, c.roundUp(amount), why, args...)
 }
 
-// aboveToday returns a need that keeps today's value from falling, and does not raise that value.
+// aboveToday returns a need that keeps today's value from falling, but does not raise that value. why is the
+// explanation for the user.
 func aboveToday(why string) need { return need{Floor: trial.Floor{Why: why}, aboveToday: true} }
 
-// upToTodaysLimit returns a need of production that never raises today's limit. Page cache and garbage fill any limit,
-// so otherwise each run would raise the limit again. margin ends the sentence if the need becomes a floor.
+// upToTodaysLimit returns a need for an amount that production has used. If the amount is above today's limit, the need
+// only keeps that limit, because page cache and garbage fill any limit, and each run would raise the limit again.
+// Otherwise margin is appended to the explanation why.
 func (c container) upToTodaysLimit(amount float64, why, margin string) need {
 	if today := c.todaysLimit(); today > 0 && c.roundUp(amount) > today {
 		return aboveToday(why)

@@ -7,13 +7,14 @@ import (
 
 // This file tells a search and a scan whether more evidence could change a value.
 
-// WorthATrial reports whether the limit would be lower by more than noise with the evidence that a trial might bring.
+// WorthATrial reports whether another trial could lower the limit by more than noise, if the trial brought the
+// hoped-for evidence.
 func WorthATrial(g trial.Goal, now, hoped Evidence) bool {
 	return float64(SizeForTrials(g, now).Limit.Amount) > Noise*float64(SizeForTrials(g, hoped).Limit.Amount)
 }
 
-// Outgrew reports whether a figure has used up half the headroom since a value was sized for that figure. Less growth
-// is not worth new confirming trials.
+// Outgrew reports whether the usage now exceeds the usage that a value was sized for by about half the headroom or
+// more. Less growth is not worth new confirming trials.
 func Outgrew(g trial.Goal, r trial.Resource, sizedFor, now float64) bool {
 	headroom := headroomOf(g, r)
 	return now*(1+headroom/2) > sizedFor*(1+headroom)
@@ -38,8 +39,9 @@ func StaysUnlimited(g trial.Goal, e Evidence) bool {
 	return newContainer(g, least).withoutOwner().memoryLimit().Amount == 0
 }
 
-// ProductionShowsLevel reports whether a longer soak would add little to the memory request. That is so if today's
-// request stays anyway, or unless the tested Pod held clearly more than the live Pods. tested is without page cache.
+// ProductionShowsLevel reports whether a longer soak is unnecessary for deciding the memory request. That is so if
+// today's request stays anyway, or if the tested Pod held little more than the live Pods do. tested is the memory of
+// the tested Pod without page cache.
 func ProductionShowsLevel(e Evidence, tested float64) bool {
 	if e.Production.RequestGap != "" {
 		return true

@@ -138,8 +138,8 @@ func (k *Kube) madeOf(ctx context.Context, settings trial.Settings) (*core.Pod, 
 	return made, err
 }
 
-// smallest returns the settings in which each searched limit, and the request of the same resource, is at the lower
-// bound of the search.
+// smallest returns the settings with the lowest values that the search may try: each searched limit, and the request of
+// the same resource, is at its lower bound.
 func smallest(goal trial.Goal) trial.Settings {
 	all := slices.Clone(goal.Before)
 	for _, l := range goal.Limits {

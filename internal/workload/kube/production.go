@@ -69,7 +69,8 @@ func (k *Kube) ProductionWithOriginal(ctx context.Context) (*Production, error) 
 	return k.othersOf(ctx, &Production{selectors: []string{selector}, progress: k.ReadProgress, missing: missing})
 }
 
-// othersOf adds the Pods behind the workload's Services to p, notes the present state of all Pods of p, and returns p.
+// othersOf completes p for watching the Pods that serve users, and returns p. It adds the selectors of the workload's
+// Services, and records the restarts and the readiness of the selected Pods, so that Disturbed can detect a change.
 func (k *Kube) othersOf(ctx context.Context, p *Production) (*Production, error) {
 	p.workload = k
 	services, _ := k.ServicesSelecting(ctx, k.Template()) // none if this user may not see them

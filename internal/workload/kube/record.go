@@ -173,8 +173,8 @@ func (r record) freed(p objects.Path) bool {
 	return at >= 0 && r.Fields[at].Free
 }
 
-// renew takes the present value at p as the original value, if somebody else has changed the value since it was
-// recorded.
+// renew updates the original value that the record holds for the field at p, if somebody else has changed that field in
+// e.Object since it was recorded. A restore then keeps the other party's change. It only reads e.
 func (r *record) renew(e *objects.Edit, p objects.Path) {
 	at := r.find(p)
 	if at < 0 {

@@ -42,7 +42,7 @@ type Subject interface {
 	RecordPeers(ctx context.Context) func(from, to time.Time) []trial.Peer
 }
 
-// SetSubject makes the trials run on s.
+// SetSubject sets what the trials run on, which is either the live workload or a copy of it.
 func (k *Kube) SetSubject(s Subject) { k.subject = s }
 
 // SetTarget makes the run change and restore t, which is a copy, in place of the user's workload. It also gives the

@@ -40,8 +40,9 @@ type twin struct {
 // may send to several workloads.
 const twinLabel = "service.plimsoll.dev/"
 
-// NewApplication returns the application of these copies, and plans a twin for each Service that selects one of their
-// originals. It changes nothing in the cluster.
+// NewApplication groups the copies of several workloads that are tested together. For each live Service that selects
+// one of the originals, it plans a second Service, called its twin, that selects the copies instead. It changes nothing
+// in the cluster.
 func NewApplication(ctx context.Context, copies []*Copy) (*Application, error) {
 	a := &Application{copies: copies}
 	for i, k := range copies {
@@ -64,7 +65,7 @@ func NewApplication(ctx context.Context, copies []*Copy) (*Application, error) {
 	return a, nil
 }
 
-// Services returns the names of the live Services that get a twin.
+// Services returns the names of the live Services for which a twin Service is created that selects the copies.
 func (a *Application) Services() []string {
 	return lists.Map(a.twins, func(t *twin) string { return t.live.Name })
 }

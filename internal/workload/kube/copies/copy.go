@@ -92,7 +92,7 @@ func (k *Copy) Pod() core.PodTemplateSpec {
 	return t
 }
 
-// PlannedObject returns the manifest of the copy, which is how the first trial will find it.
+// PlannedObject returns the manifest of the copy's Deployment before any trial has changed it.
 func (k *Copy) PlannedObject(context.Context) (objects.Object, error) { return k.manifest, nil }
 
 // SelectedObjects returns the copy, whose Pods are under test, and the original, whose Pods serve users.

@@ -146,8 +146,8 @@ func (k *JobCopy) whyPodIsGone(pods []*core.Pod) string {
 	return ""
 }
 
-// checkStart returns an error that says why the Job will not start, after a wait of this length. It returns nil if the
-// Job runs, or may still start.
+// checkStart returns an error that says why the Job will not start, given that the caller has already waited for the
+// duration waited. It returns nil if the Job runs, or may still start.
 func (k *JobCopy) checkStart(ctx context.Context, pods []*core.Pod, waited time.Duration) error {
 	why, hard := kube.WhyPodsCannotRun(pods)
 	switch {

@@ -68,8 +68,8 @@ func addResources(list, more core.ResourceList, names ...core.ResourceName) core
 }
 
 // ReserveForSidecars adds the limits of the sidecars to kube.Options.OtherPods, so that the search leaves them room in
-// the quotas. unused is a part of OtherPods that the sidecars make unnecessary, so only what they need beyond it is
-// added.
+// the quotas. unused holds the limits of a helper Pod that was reserved earlier, and that the sidecars replace; only
+// the difference is added.
 func (k *Copy) ReserveForSidecars(unused core.ResourceList) {
 	for name, more := range k.sidecars.limits() {
 		if _, reserved := k.OtherPods()[name]; reserved {

@@ -184,9 +184,8 @@ type cgroupMemory struct {
 	killed bool
 }
 
-// pageCacheInPeak returns how many bytes of the peak may be page cache, as the amount for live.CacheInPeak. It returns
-// 0 if the peak is not known, or if the peak has reached the limit, because a spike may then have pushed the cache
-// out.
+// pageCacheInPeak returns how many bytes of the container's memory peak may be page cache. It returns 0 if the peak is
+// not known, or if the peak has reached the limit, because a spike may then have pushed the cache out.
 func (m cgroupMemory) pageCacheInPeak(limit int64) int64 {
 	if m.peak == 0 || (limit > 0 && m.peak > limit-roomForCat) {
 		return 0

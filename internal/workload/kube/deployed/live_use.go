@@ -68,7 +68,8 @@ func (r *Reader) statusOfPods(pods []*core.Pod) (all []trial.LiveUse) {
 	return all
 }
 
-// memoryUse returns a fact about the memory of a live container. The fact covers the time since the container started.
+// memoryUse returns a LiveUse of the given kind for the memory of a live container, with amount in bytes. Its Covers
+// field is the time since the container started.
 func memoryUse(pod *core.Pod, container string, kind trial.LiveKind, amount int64) trial.LiveUse {
 	return trial.LiveUse{
 		Limit: trial.Limit{Container: container, Resource: trial.Memory},
