@@ -34,7 +34,8 @@ func (s *search) settling(step trial.Step) trial.Step {
 // Pods have shown it.
 func (s *search) addKeptLimits(soak *trial.Step) {
 	for _, l := range s.goal.Limits {
-		if s.firstPass == nil && policy.LimitStays(s.goal, policy.Evidence{Searched: l}) { // the soak of an earlier result
+		// Without a first trial that passed, this is the soak of an earlier result.
+		if s.firstPass == nil && policy.LimitStays(s.goal, policy.Evidence{Searched: l}) {
 			soak.KeptLimits = append(soak.KeptLimits, l.Container)
 		}
 	}

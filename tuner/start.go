@@ -95,7 +95,8 @@ func earlierSettings(g trial.Goal) trial.Settings {
 	}
 	for _, l := range g.Limits {
 		if policy.IsWarm(g, l.Limit) {
-			settings = withLimit(settings, l.Limit, policy.SizeForTrials(g, policy.Evidence{Searched: l, Earlier: g.Earlier.Settings.Limit(l.Limit)}).Limit.Amount)
+			evidence := policy.Evidence{Searched: l, Earlier: g.Earlier.Settings.Limit(l.Limit)}
+			settings = withLimit(settings, l.Limit, policy.SizeForTrials(g, evidence).Limit.Amount)
 			continue
 		}
 		if facts := (policy.Evidence{Searched: l}); policy.LimitStays(g, facts) {

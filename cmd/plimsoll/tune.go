@@ -17,8 +17,8 @@ func (a *app) tuneCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "tune [MANIFESTS] [deploy/NAME] | docker://IMAGE | FILE | FOLDER",
 		Short: "Find the CPU and memory requests and limits for a workload",
-		Long: `Load-tests a workload, and finds its CPU and memory requests and limits. Each value has headroom, and covers what
-the live Pods need. A limit above its request stays as it is unless it has to rise (docs/values.md).
+		Long: `Load-tests a workload, and finds its CPU and memory requests and limits. Each value has headroom, and covers
+what the live Pods need. By default, a limit above its request stays unless it has to rise (docs/values.md).
 
 Each trial tries a value for one limit under load, and watches response times, OOM kills and throttling. Then
 every scenario and a short burst run on fresh replicas, at exactly the limits that are printed.

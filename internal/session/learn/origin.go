@@ -14,7 +14,8 @@ import (
 // its run, and may later be used with another cluster.
 var originComment = regexp.MustCompile(`# Learned at (\S+) in the cluster (.*)\.\r?\n`)
 
-// formatOrigin returns the sentence that originComment matches.
+// formatOrigin returns the comment for a learned scenario file that says when and in which cluster the traffic was
+// learned. originComment parses this comment.
 func formatOrigin(now time.Time, cluster string) string {
 	return fmt.Sprintf("Learned at %s in the cluster %s.", now.UTC().Format(time.RFC3339), reports.Clean(cluster))
 }

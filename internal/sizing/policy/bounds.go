@@ -34,7 +34,8 @@ func (b bounds) upperBound(floors []trial.Floor) int64 {
 	return most
 }
 
-// searchBounds returns the bounds of a limit that trials search for.
+// searchBounds returns the minimum and the maximum of a limit that trials search for, and the minimums that the
+// workload's owners have set.
 func (c container) searchBounds() bounds {
 	return bounds{owners: c.ownersMinimums(), least: c.Min, most: c.Max, whyCut: cutToBounds, mostYields: true}
 }
@@ -62,7 +63,8 @@ func (c container) testedCPUBounds() bounds {
 	return b
 }
 
-// burstLimitBounds returns the bounds of a CPU limit above a request of that amount.
+// burstLimitBounds returns the highest CPU limit that the namespace's LimitRanges allow for a container with the given
+// CPU request, in millicores. The result has no lower bound.
 func (c container) burstLimitBounds(request float64) bounds {
 	warm := IsWarm(c.goal, c.Limit)
 	most := int64(math.MaxInt64)
@@ -80,7 +82,8 @@ func (c container) burstLimitBounds(request float64) bounds {
 	return bounds{most: c.goal.Steps.Down(trial.CPU, most), whyCut: cutToBounds}
 }
 
-// requestBounds returns the bounds of a request under the new limit, which is 0 if there is none.
+// requestBounds returns the minimum and the maximum of a request. The minimum is least, raised to what the LimitRanges
+// demand. The maximum is the new limit, which is 0 if there is none.
 func (c container) requestBounds(least, limit int64) bounds {
 	for _, r := range c.ranges() {
 		ofRange := r.Min

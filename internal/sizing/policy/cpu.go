@@ -94,7 +94,8 @@ func requestHeadroom(g trial.Goal) float64 {
 	return *cmp.Or(g.Tuning.Headroom.CPURequest, &g.Tuning.Headroom.CPU)
 }
 
-// productionsCPUNeeds returns the needs for what the live Pods usually use, and for what their HPA lets them use.
+// productionsCPUNeeds returns the amounts of CPU that the request has to cover because of production: the usual usage
+// of the live Pods, and the usage at which their HPA adds a Pod.
 func (c container) productionsCPUNeeds() []need {
 	use := c.Production.Usage
 	used := float64(use.Amount)
@@ -103,8 +104,9 @@ func (c container) productionsCPUNeeds() []need {
 	return []need{usual, c.loadThatHPAAllows()}
 }
 
-// loadThatHPAAllows returns the CPU usage up to which the HPA adds no Pod, as a need for the CPU request. On a busy
-// node, a Pod with a lower request would never reach the HPA's target. This need never raises today's request.
+// loadThatHPAAllows returns the CPU usage up to which the HPA adds no Pod, as an amount that the CPU request has to
+// cover. On a busy node, a Pod with a lower request would never reach the HPA's target. The amount never raises today's
+// request.
 func (c container) loadThatHPAAllows() need {
 	aim := c.Production.HPAAim
 	peakIsRecorded := aim.Covers >= EnoughPast

@@ -11,13 +11,14 @@ import (
 // need three times as much in a soak as in a short trial.
 const failureStep = 1.25
 
-// earlierResult returns the need for the limit of an earlier search, or the zero need if there was none.
+// earlierResult returns the limit that an earlier search has found, as an amount that the new limit has to cover. It
+// returns the zero value if there was no earlier search.
 func (c container) earlierResult() need {
 	return exactly(trial.FromEarlier, c.Earlier, "an earlier search found it, and it still holds")
 }
 
-// stepsAboveFailures returns one need for each limit that has failed: that limit plus a margin. The margin is 25% for
-// the first failure, and grows with each further failure.
+// stepsAboveFailures returns, for each limit that has failed in a trial, that limit plus a margin. The new limit has to
+// cover each of these amounts. The margin is 25% for the first failure, and grows with each further failure.
 func (c container) stepsAboveFailures(failures []Failure) []need {
 	var needs []need
 	step := 1.0

@@ -90,8 +90,9 @@ func (c container) limitSoFar(needs []need) int64 {
 	return height(floors[0])
 }
 
-// testedHeapNeeds returns the needs of a tested heap, given the other needs: a heap with room for its data, and a limit
-// with room for that heap when it is full.
+// testedHeapNeeds returns the amounts that the memory limit of a tested container has to cover because of its heap: the
+// heap must be large enough for the live data, and the limit large enough for a full heap. others are the amounts that
+// the limit has to cover for other reasons, from which the size of the heap follows.
 func (c container) testedHeapNeeds(others []need) []need {
 	if c.Heap == nil {
 		return nil
@@ -107,8 +108,9 @@ func (c container) testedHeapNeeds(others []need) []need {
 	return []need{forData, forFullHeap, c.roomBesideProductionsHeap(limit)}
 }
 
-// heapForTestedData returns the need for a limit whose heap holds the data of the test. Unless the live data of a JVM
-// was read, all that the container held may be in the heap.
+// heapForTestedData returns the lowest memory limit at which a runtime that sizes its heap from the limit gets a heap
+// large enough for the memory that it used in the trials. Unless the live data of a JVM was read, all of that memory is
+// assumed to be in the heap.
 func (c container) heapForTestedData() need {
 	if !c.heapFollowsLimit() {
 		return need{}
@@ -128,8 +130,8 @@ func (c container) heapForTestedData() need {
 		"a heap of %s (%s) for %s", c.text(heap), c.Heap.Source, why)
 }
 
-// roomForFullHeap returns the need for a memory limit that has room for a full heap, for the memory outside the heap
-// plus headroom, and for program files and caches.
+// roomForFullHeap returns the lowest memory limit that has room for a full heap, for the memory outside the heap plus
+// headroom, and for program files and caches.
 func (c container) roomForFullHeap(limitSoFar int64) need {
 	configured, _ := c.configured()
 	rest := c.besideHeap()*(1+c.headroom) + c.Files + configured
@@ -141,7 +143,9 @@ func (c container) roomForFullHeap(limitSoFar int64) need {
 		c.text(c.Ceiling(limit)), c.Heap.Source, c.text(c.besideHeap()+configured), c.headroomAndFilesText())
 }
 
-// untestedHeapNeed returns the need for a full heap beside what production has held, given the other needs.
+// untestedHeapNeed returns the lowest memory limit of an untested container that has room for a full heap plus the
+// memory that the live Pods have used. others are the amounts that the limit has to cover for other reasons, from which
+// the size of the heap follows.
 func (c container) untestedHeapNeed(others []need) need {
 	if c.Heap == nil {
 		return need{}
@@ -156,8 +160,9 @@ func (c container) untestedHeapNeed(others []need) need {
 	return c.upToTodaysLimit(float64(withRoom), why, plus(c.headroom))
 }
 
-// heapForProductionsData returns the need for a heap that holds the data of the live Pods. A heap that shrinks with the
-// limit can run out without a kill. Unless its live data was measured, all that the container held may be in the heap.
+// heapForProductionsData returns the lowest memory limit at which the runtime gets a heap large enough for the data of
+// the live Pods. A heap that shrinks with the limit can run out without an OOM kill. Unless the live data was measured,
+// all memory that the container used is assumed to be in the heap.
 func (c container) heapForProductionsData() need {
 	most := c.mostUsed()
 	heap := float64(most.Amount)
@@ -173,8 +178,9 @@ func (c container) heapForProductionsData() need {
 	return c.upToTodaysLimit(c.limitForHeap(heap), why, ", which needs a heap of "+c.text(heap))
 }
 
-// roomBesideProductionsHeap returns the need for a full heap, and for what a measured JVM held beside its heap in
-// production. It returns the zero need if limitSoFar has that room.
+// roomBesideProductionsHeap returns the lowest memory limit that has room for a full heap plus the non-heap memory that
+// the JVM was measured to use in production. It returns the zero value if limitSoFar is already high enough, or if the
+// JVM was not measured.
 func (c container) roomBesideProductionsHeap(limitSoFar int64) need {
 	if !c.heapIsMeasured() || limitSoFar == unlimited {
 		return need{}

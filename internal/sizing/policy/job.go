@@ -34,8 +34,9 @@ func MostForJob(g trial.Goal, l trial.Limit) int64 {
 	return today
 }
 
-// StaysAsToday reports whether the search for a Job's CPU can stop, because the Job will keep today's CPU anyway. That
-// is so if tooLittle, the highest amount that was too slow, plus headroom reaches the result of MostForJob.
+// StaysAsToday reports whether the search for a Job's CPU can stop, because the Job will keep today's CPU anyway. A Job
+// without a deadline never gets more CPU than today, so the search can stop once tooLittle, an amount that was too
+// slow, is within the headroom of today's amount.
 func StaysAsToday(g trial.Goal, l trial.Limit, tooLittle int64) bool {
 	today := MostForJob(g, l)
 	return today > 0 && float64(tooLittle)*(1+g.Tuning.Headroom.CPU) >= float64(today)

@@ -44,9 +44,9 @@ func (d draft) requestHasAnOwner() string {
 	return when(owner != "" && !risesWithLimit, "left as it is: "+owner)
 }
 
-// outgrowsItsOwnersLimit reports whether a container whose values another controller sets needs more than today's
-// limit. If that controller sets the limit too, only the needs of a test count, because the controller reacts to
-// production by itself.
+// outgrowsItsOwnersLimit reports whether a container whose values another controller sets, such as a VPA, needs more
+// than today's limit. If that controller sets the limit too, only the results of a test count, because the controller
+// reacts to production by itself.
 func (c container) outgrowsItsOwnersLimit() bool {
 	needed := c.withoutOwner().sizes().Limit
 	today := c.todaysLimit()
@@ -99,8 +99,9 @@ func (d draft) historyIsOfALargerHeap() string {
 	return when(applies && limitStays && usedMore, notLowered+"its history is of a larger heap")
 }
 
-// memoryLimitIsFree returns a reason to keep today's memory limit after a test, if a lower limit would not lower the
-// request. Only the request costs money.
+// memoryLimitIsFree returns a reason to keep today's memory limit after a test if lowering the limit would save no
+// money, and "" otherwise. Only the request costs money, so a lower limit saves something only if the request falls
+// with it.
 func (d draft) memoryLimitIsFree() string {
 	if d.Untested || !LimitStays(d.goal, d.Evidence) {
 		return ""
@@ -109,13 +110,15 @@ func (d draft) memoryLimitIsFree() string {
 	return why
 }
 
-// freeMemoryLimit returns the memory limit that stays if memoryLimitIsFree gives a reason.
+// freeMemoryLimit returns today's memory limit, adjusted to what the LimitRanges allow. This is the amount that is kept
+// when a lower limit would save no money.
 func (d draft) freeMemoryLimit() int64 {
 	amount, _ := d.todaysLimitWithinRanges()
 	return amount
 }
 
-// todaysLimitWithinRanges returns today's memory limit as far as the LimitRanges allow, and why it has that amount.
+// todaysLimitWithinRanges returns today's memory limit, adjusted to what the LimitRanges allow, and a sentence that
+// explains the amount.
 func (c container) todaysLimitWithinRanges() (amount int64, why string) {
 	today := cmp.Or(c.todaysLimit(), int64(c.goal.DefaultMemoryLimit))
 	if today == 0 {
@@ -165,7 +168,8 @@ func (d draft) cpuLimitIsFree() string {
 	return when(d.goal.DefaultCPULimit == 0, burstsAreFree)
 }
 
-// freeCPULimit returns the CPU limit that stays if cpuLimitIsFree gives a reason. It returns 0 for no limit.
+// freeCPULimit returns today's CPU limit, rounded down to a step, or 0 if there is none. This is the amount that is
+// kept when a lower limit would save no money.
 func (d draft) freeCPULimit() int64 { return d.goal.Steps.Down(trial.CPU, d.todaysBurstLimit()) }
 
 // historyShowsNoUsage returns a reason to leave a request unchanged if no test has run, and production's usage is not
@@ -194,7 +198,7 @@ func (d draft) testShowsNoCPUUsage() string {
 	return when(!d.Untested && d.requestFollowsUsage && d.Warm == nil, "kept: "+usageUnknown)
 }
 
-// cpuRequestWithoutUsage returns the CPU request that stays if testShowsNoCPUUsage gives a reason: today's request, or
+// cpuRequestWithoutUsage returns the CPU request to use while no soak has measured the CPU usage: today's request, or
 // else today's limit, or else a cautious default.
 func (d draft) cpuRequestWithoutUsage() int64 {
 	return cmp.Or(d.goal.Before.Request(d.Limit), d.limitInManifest(), int64(scenarios.ConservativeCPU))

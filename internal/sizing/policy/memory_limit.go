@@ -24,7 +24,7 @@ func (c container) memoryLimit() Value {
 	return c.decide(memoryLimit, c.memoryLimitNeeds(), c.memoryLimitBounds())
 }
 
-// memoryLimitNeeds returns all that the memory limit has to cover.
+// memoryLimitNeeds returns all amounts that the memory limit has to cover, each with its explanation.
 func (c container) memoryLimitNeeds() []need {
 	switch {
 	case c.Untested && c.asksForLowestLimit():
@@ -59,8 +59,9 @@ func LimitStays(g trial.Goal, e Evidence) bool {
 	return hasRequest && !memoryIsEqual(g, e.Container) && !e.FillsLimit
 }
 
-// heldInTrials returns the need for what the trials held: that amount plus headroom, plus program files, plus what
-// forked workers will copy. A JVM with known live data has no such need, because what it holds depends on its limit.
+// heldInTrials returns the memory limit that the trials call for: the memory that the container needed in them plus
+// headroom, plus program files, plus what forked workers will copy. It returns the zero value for a JVM with known live
+// data, because the usage of such a JVM depends on its limit.
 func (c container) heldInTrials() need {
 	amount := c.testedMemory().Amount*(1+c.headroom) + c.Files + c.Shared
 	switch {
@@ -75,7 +76,8 @@ func (c container) heldInTrials() need {
 	return c.roundedUp(trial.FromTest, amount, "%s%s", c.needText(), c.marginsText())
 }
 
-// soakSettledHigher reports whether a long soak has settled clearly above what the short trials needed.
+// soakSettledHigher reports whether the memory usage in a long soak has settled clearly above the usage in the short
+// trials.
 func (c container) soakSettledHigher() bool {
 	sizedFor := max(c.Need.Amount, float64(c.Earlier)/(1+c.headroom))
 	return Outgrew(c.goal, trial.Memory, sizedFor, c.Level.Amount)
@@ -89,8 +91,8 @@ func (c container) testedMemory() Figure {
 	return c.Need
 }
 
-// cachesBesideNeed returns the need for a memory limit that has room for the tested usage plus the configured caches
-// and in-memory volumes at their full sizes.
+// cachesBesideNeed returns the lowest memory limit that has room for the tested usage plus the configured caches and
+// in-memory volumes at their full sizes.
 func (c container) cachesBesideNeed() need {
 	size, names := c.configured()
 	if size == 0 {
@@ -112,8 +114,9 @@ func (c container) configured() (size float64, names string) {
 	return size, strings.Join(all, ", ")
 }
 
-// lowestUntestedLimitNeeds returns the needs of a limit that may fall without a test. What production has held stands
-// in for the need of a trial. That may count a cache or a heap twice, so none of these needs raises today's limit.
+// lowestUntestedLimitNeeds returns the amounts that a memory limit has to cover if the user lets it fall without a
+// test. Production's usage stands in for the result of a trial. That may count a cache or a heap twice, so none of
+// these amounts raises today's limit.
 func (c container) lowestUntestedLimitNeeds() []need {
 	needs := c.productionsLimitNeeds()
 	most := c.mostUsed()

@@ -22,7 +22,8 @@ const (
 	limitOverAim = 1.1 * 1.15
 )
 
-// productionsLimitNeeds returns the needs of a memory limit that follow from the live Pods.
+// productionsLimitNeeds returns the amounts that the memory limit has to cover because of what the live Pods show, such
+// as their peaks and OOM kills.
 func (c container) productionsLimitNeeds() []need {
 	var needs []need
 	for _, use := range c.countedUsages() {
@@ -90,21 +91,21 @@ func (c container) mostUsed() usage {
 	return most
 }
 
-// outgrowsAnyLimit reports whether a container without a memory limit has used more than the upper bound for limits, in
-// a usage figure that may include page cache.
+// outgrowsAnyLimit reports whether a container without a memory limit has used more than the highest limit that
+// Plimsoll may set, judged by a usage figure that may include page cache.
 func (c container) outgrowsAnyLimit(use usage) bool {
 	return c.todaysLimit() == 0 && use.mayBePageCache && use.withHeadroom() > float64(c.Max)
 }
 
-// roomAboveHPAAim returns the need for a memory limit that lies above the usage at which the HPA adds Pods. With a
-// lower limit, the HPA's target would have to fall too, which could keep the HPA from scaling in.
+// roomAboveHPAAim returns a memory limit that lies safely above the usage at which the HPA adds Pods. With a lower
+// limit, the HPA's target would have to fall too, which could keep the HPA from scaling in.
 func (c container) roomAboveHPAAim() need {
 	aim := float64(c.Production.HPAAim.Amount)
 	return c.upToTodaysLimit(aim*limitOverAim, "its HPA aims at "+c.text(aim), plus(limitOverAim-1))
 }
 
-// afterKill returns the need that doubles the limit at which a live Pod was OOM-killed: nobody knows how much more the
-// Pod wanted. It returns the zero need if there was no kill, or if the user has raised the limit a little since.
+// afterKill returns twice the memory limit at which a live Pod was OOM-killed, because nobody knows how much more the
+// Pod wanted. It returns the zero value if there was no kill, or if the user has raised the limit a little since.
 func (c container) afterKill() need {
 	killedAt := c.Production.Killed.Amount
 	step := max(killedAt, leastKillStep)
@@ -162,8 +163,8 @@ func (c container) fullness() fullness {
 	return f
 }
 
-// nearlyFull returns the need that raises a nearly full limit before the kill. It leaves out page cache and garbage,
-// so neither can raise the new limit again.
+// nearlyFull returns a higher memory limit if the live Pods have nearly filled today's limit, so that the limit rises
+// before an OOM kill. Page cache and garbage do not count, so neither can raise the new limit again.
 func (c container) nearlyFull() need {
 	f := c.fullness()
 	headroom := c.headroom + betweenSamples

@@ -70,8 +70,8 @@ func (c container) equalText() string {
 	return "the same as the limit, as today"
 }
 
-// usedInTrials returns the need for the working set at the stated load, plus half the headroom and what forked workers
-// will copy. The margin is there because another Pod may settle a little higher.
+// usedInTrials returns the memory request that the trials call for: the working set at the stated load, plus half the
+// headroom and what forked workers will copy. The margin is there because another Pod may settle a little higher.
 func (c container) usedInTrials() need {
 	if c.Used.Amount == 0 {
 		return need{}
@@ -86,8 +86,8 @@ func (c container) heapWillFill(limit int64) bool {
 	return c.Heap != nil && c.Heap.Fillable && (limit > 0 || !c.heapFollowsLimit())
 }
 
-// testedHeapWhenFull returns the need for a memory request that covers a JVM's heap and the memory outside the heap.
-// Garbage fills the whole heap sooner or later, unless the collector keeps the heap as small as its live data allows.
+// testedHeapWhenFull returns a memory request that covers a JVM's full heap and the memory outside the heap. Garbage
+// fills the whole heap sooner or later, unless the collector keeps the heap as small as its live data allows.
 func (c container) testedHeapWhenFull(limit int64) need {
 	if !c.heapWillFill(limit) {
 		return need{}
@@ -108,7 +108,8 @@ func (c container) requestCoversAJobsPeak() bool {
 	return c.goal.Job != nil && LimitStays(c.goal, c.Evidence)
 }
 
-// peakOfJob returns the need for the lowest memory limit that the Job could have.
+// peakOfJob returns the lowest memory limit that the Job could have, as an amount that the Job's memory request has to
+// cover.
 func (c container) peakOfJob() need {
 	if !c.Measured && !c.Passed {
 		return need{}
@@ -117,8 +118,8 @@ func (c container) peakOfJob() need {
 	return exactly(limit.Floors[0].Source, limit.Amount, "%s", limit.Why())
 }
 
-// usedInProduction returns the need for what the live Pods usually hold. For a measured JVM, it replaces today's heap
-// with the heap that the JVM will have under the new limit.
+// usedInProduction returns a memory request that covers the usual usage of the live Pods. For a measured JVM, it
+// replaces today's heap with the heap that the JVM will have under the new limit.
 func (c container) usedInProduction(limit int64) need {
 	use := c.Production.Usage
 	used := float64(use.Amount)
@@ -135,7 +136,7 @@ func (c container) usedInProduction(limit int64) need {
 		"%s used %s beside its heap, which will take %s", use.Source, c.text(rest), c.text(heap))
 }
 
-// cacheWhenFull returns the need for a configured cache, plus half the headroom.
+// cacheWhenFull returns a memory request that covers a configured cache at its full size, plus half the headroom.
 func (c container) cacheWhenFull() need {
 	cache := c.Production.Cache
 	size := float64(cache.Amount)
@@ -173,7 +174,8 @@ func (c container) untestedMemoryRequest(limit Value) Value {
 	return c.decide(memoryRequest, needs, allowed)
 }
 
-// unmeasuredHeapWhenFull returns the need of an untested JVM whose heap will hold more garbage than its usage shows.
+// unmeasuredHeapWhenFull returns the memory request of an untested JVM whose heap will in time hold more garbage than
+// its present usage shows.
 func (c container) unmeasuredHeapWhenFull(limit int64) need {
 	if c.Heap == nil || !c.Heap.Fillable || c.Heap.Lean || c.heapIsMeasured() {
 		return need{}

@@ -42,8 +42,8 @@ type PileUp struct {
 	KilledAt int64
 }
 
-// roomForStall returns the need for a memory limit with room for the requests that pile up while a dependency stalls.
-// That amount is an estimate, so it never raises today's limit: whyStallKeepsLimit then keeps today's limit instead.
+// roomForStall returns a memory limit with room for the requests that pile up while a dependency stalls. That amount is
+// an estimate, so it never raises today's limit: whyStallKeepsLimit then keeps today's limit instead.
 func (c container) roomForStall() need {
 	if c.PileUp == nil || c.whyStallKeepsLimit() != "" {
 		return need{}
@@ -74,7 +74,7 @@ func (c container) whyStallKeepsLimit() string {
 	return when(needed > c.Max && !needsAFirstLimit, mayNeed+", which is more than is allowed")
 }
 
-// pileUpText returns the sentence of the need for a stall.
+// pileUpText returns the sentence that explains a memory limit which was sized for the requests that wait in a stall.
 func (c container) pileUpText() string {
 	if c.whyUnmeasured() != "" {
 		return "a wide margin for a stall, which was not measured"
@@ -164,8 +164,8 @@ func (c container) whyUnmeasured() string {
 	return ""
 }
 
-// addedOnLine returns how much memory n requests in flight add, according to the points that the pile-up measured.
-// Beyond the last point, it extrapolates.
+// addedOnLine returns how much memory n requests in flight add. It reads that amount from the points of memory against
+// requests in flight that a trial has measured, and extrapolates beyond the last point.
 func (c container) addedOnLine(n int) float64 {
 	points := c.PileUp.Line.Points
 	for _, p := range points {

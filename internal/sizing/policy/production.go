@@ -109,7 +109,7 @@ func ProductionOf(l trial.Limit, facts []trial.LiveUse) Production {
 	return p
 }
 
-// IsUsed reports whether facts of the kind say how much a container has used.
+// IsUsed reports whether this kind of fact is a measurement of a container's usage, rather than a setting or an event.
 func IsUsed(kind trial.LiveKind) bool {
 	return slices.Contains([]trial.LiveKind{
 		trial.LiveUsage, trial.LiveHeld, trial.LivePeak, trial.LiveSampled, trial.LiveEvicted,

@@ -152,7 +152,7 @@ type need struct {
 	aboveToday bool
 }
 
-// floorsOf returns the floors of those needs that ask for an amount.
+// floorsOf returns the lower bounds that these needs put on a value. It skips the needs that have no amount.
 func floorsOf(needs []need) []trial.Floor {
 	var floors []trial.Floor
 	for _, n := range needs {
@@ -163,12 +163,14 @@ func floorsOf(needs []need) []trial.Floor {
 	return floors
 }
 
-// exactly returns a need for an amount that is already rounded.
+// exactly returns the amount, which is already rounded, with its source and explanation, as something that a value has
+// to cover.
 func exactly(source trial.FloorSource, amount int64, why string, args ...any) need {
 	return need{Floor: trial.Floor{Source: source, Amount: amount, Why: fmt.Sprintf(why, args...)}}
 }
 
-// roundedUp returns a need for the amount, rounded up. It returns the zero need if the amount is not known.
+// roundedUp returns the amount rounded up to a step, with its source and explanation, as something that a value has to
+// cover. It returns the zero value if the amount is not known.
 func (c container) roundedUp(source trial.FloorSource, amount float64, why string, args ...any) need {
 	if amount <= 0 {
 		return need{}
@@ -180,9 +182,9 @@ func (c container) roundedUp(source trial.FloorSource, amount float64, why strin
 // explanation for the user.
 func aboveToday(why string) need { return need{Floor: trial.Floor{Why: why}, aboveToday: true} }
 
-// upToTodaysLimit returns a need for an amount that production has used. If the amount is above today's limit, the need
-// only keeps that limit, because page cache and garbage fill any limit, and each run would raise the limit again.
-// Otherwise margin is appended to the explanation why.
+// upToTodaysLimit returns an amount that production has used, as something that the limit has to cover. An amount above
+// today's limit only keeps that limit, because page cache and garbage fill any limit, and each run would raise the
+// limit again. Otherwise margin is appended to the explanation why.
 func (c container) upToTodaysLimit(amount float64, why, margin string) need {
 	if today := c.todaysLimit(); today > 0 && c.roundUp(amount) > today {
 		return aboveToday(why)

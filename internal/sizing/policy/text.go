@@ -37,7 +37,8 @@ func plus(headroom float64) string {
 	return ", plus " + units.Percent(headroom)
 }
 
-// needText returns the sentence that says where the tested need comes from.
+// needText returns the sentence that says where the tested amount comes from: a limit that passed in a trial, the usage
+// in a trial, or a guess.
 func (c container) needText() string {
 	amount := c.text(c.Need.Amount)
 	switch {

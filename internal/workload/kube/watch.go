@@ -154,8 +154,9 @@ func (w *watch) seeNode(x any, gone, _ bool) {
 	}
 }
 
-// foreign returns a message for each change that somebody else has made to the object, judged by the record on the
-// object. If gone is true, the only message says that the object was deleted.
+// foreign returns a message for each change that somebody else has made to the object. It finds them by comparing the
+// object with the record of the values that Plimsoll wrote. If gone is true, the only message says that the object was
+// deleted.
 func foreign(o objects.Object, gone bool) []string {
 	if gone {
 		return []string{o.GetName() + " was deleted"}

@@ -15,8 +15,8 @@ import (
 )
 
 // patch applies text, which is workload.copy_patch, to the copy's manifest. It fails if the patch changes the copy's
-// label or any resources, or if it removes a tuned container or changes its image. Containers that the patch adds stay
-// out of the scenario file, and so out of the result.
+// label or any request or limit, or if it removes a tuned container or changes its image. Containers that the patch
+// adds are not tuned, and are not in the result.
 func (k *Copy) patch(text string, sources deployed.SettingSources) error {
 	before := k.Pod()
 	spec := k.manifest.Object["spec"].(map[string]any)

@@ -22,8 +22,9 @@ const (
 // CopySuffix ends the name of each copy.
 const CopySuffix = "-plimsoll"
 
-// IsCopy reports whether o is a copy that Plimsoll made and may delete. A copy that somebody has saved under another
-// name does not count. A copy that is not named after its original counts only while its own Lease owns it.
+// IsCopy reports whether o is a copy that Plimsoll made and may delete. The object must have the annotation of a copy,
+// and either the name that CopyName gives or a Lease of Plimsoll's as its owner. A copy that somebody has saved under
+// another name has neither.
 func IsCopy(o objects.Object) bool {
 	_, of, ok := strings.Cut(o.GetAnnotations()[CopyAnnotation], "/")
 	isOwnLease := func(owner meta.OwnerReference) bool {
