@@ -65,7 +65,7 @@ func (k *Kube) AwaitReady(ctx context.Context) (took time.Duration, ready bool, 
 // AwaitRollout waits until the Pods of the newest template are Ready and all other Pods are gone. ready is false if a
 // new Pod crashes or takes too long to start. While the new Pods wait for a node, an image or a volume, giveUp can end
 // the wait early by returning an error. giveUp receives all Pods, the reason why a new Pod can't run ("" if there is
-// none), and the error that reports a wait in vain.
+// none), and a prepared error that it can return to say that waiting is useless.
 func (k *Kube) AwaitRollout(
 	ctx context.Context, giveUp func(pods []*core.Pod, why string, inVain error) error,
 ) (ready bool, err error) {

@@ -22,8 +22,9 @@ func (k *Kube) Unready(ctx context.Context) (string, error) {
 	return deployed.DescribeUnready(k.Original(), k.Initial, pods), nil
 }
 
-// GoalOf returns the goal of a search of a listed workload, based on the values that the workload had before a dead
-// run changed it. file may be nil, as for Listed.GoalFrom.
+// GoalOf returns the input of a search of a listed workload: which limits to tune, within which bounds, and today's
+// values. If a crashed run has left the workload changed, the values from before that run count. file may be nil, as
+// for Listed.GoalFrom.
 func GoalOf(l *deployed.Listed, file *scenarios.File) (trial.Goal, error) {
 	before, err := original(l.Initial)
 	if err != nil {

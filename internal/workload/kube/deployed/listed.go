@@ -83,9 +83,9 @@ func (l *Listed) NewestPod() (newest *core.Pod) {
 // that bound limits trials and not what production needs.
 const unbounded = 1 << 42
 
-// GoalFrom returns the goal of a search of this workload. The current resources are taken from before, which is the
-// workload without the changes of a dead run; kube.GoalOf supplies it. If file is nil, the goal has the defaults of the
-// scenario file that tune would write.
+// GoalFrom returns the input of a search of this workload: which limits to tune, within which bounds, and today's
+// values. Today's values are taken from before, which is the workload as it was before any crashed run changed it. If
+// file is nil, the defaults of the scenario file that tune would write apply.
 func (l *Listed) GoalFrom(before objects.Object, file *scenarios.File) (_ trial.Goal, err error) {
 	if file == nil {
 		w, g := l.describe(l.Template())
