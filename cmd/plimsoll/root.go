@@ -85,9 +85,9 @@ from their history, and by load-testing a copy.`,
 			root.AddCommand(c)
 		}
 	}
-	add("Start here, in this order", a.scanCommand(), a.checkCommand(), a.tuneCommand(), a.applyCommand())
+	add("Start here, in this order", a.checkCommand(), a.tuneCommand(), a.applyCommand(), a.verifyCommand())
 	add("Instead of tune", a.capacityCommand(), a.envelopeCommand())
-	add("In production", a.verifyCommand(), a.watchCommand())
+	add("In production", a.scanCommand(), a.watchCommand())
 	add("Scenario files", a.initCommand(), a.validateCommand())
 	add("Results", a.reportCommand(), a.compareCommand(), a.commentCommand())
 	add("Clusters", a.preflightCommand(), a.compatCommand(), a.replayCommand(), a.imageCommand(), a.restoreCommand(), a.operatorCommand())
