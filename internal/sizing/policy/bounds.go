@@ -22,8 +22,9 @@ type bounds struct {
 
 const cutToBounds = "; cut to the most that is allowed"
 
-// upperBound returns the highest amount that the value may have, or 0 if there is no upper bound. If b.mostYields is
-// true, today's value and the owners' minimum among the floors raise the bound.
+// upperBound returns the highest amount that a request or a limit may have, or 0 if there is no maximum. That amount is
+// normally b.most. If b.mostYields is true, it is raised to today's value or to a minimum from the workload's
+// annotations, if floors contains one that is higher.
 func (b bounds) upperBound(floors []trial.Floor) int64 {
 	most := b.most
 	for _, f := range floors {
@@ -34,14 +35,14 @@ func (b bounds) upperBound(floors []trial.Floor) int64 {
 	return most
 }
 
-// searchBounds returns the minimum and the maximum of a limit that trials search for, and the minimums that the
-// workload's owners have set.
+// searchBounds returns the range within which load tests may choose the container's limit, together with the minimums
+// that annotations on the workload ask for. Today's value and those minimums may exceed the top of the range.
 func (c container) searchBounds() bounds {
 	return bounds{owners: c.ownersMinimums(), least: c.Min, most: c.Max, whyCut: cutToBounds, mostYields: true}
 }
 
-// memoryLimitBounds returns the lower and upper bounds of a memory limit. If no test has run and today's limit stays,
-// there is no lower bound, so that a bound alone does not raise the limit.
+// memoryLimitBounds returns the minimum and the maximum of the memory limit. It leaves out the minimum if no load test
+// has run and the user has not passed --memory-limit lowest, so that a minimum alone does not raise today's limit.
 func (c container) memoryLimitBounds() bounds {
 	b := c.searchBounds()
 	if c.Untested && !c.asksForLowestLimit() {
@@ -51,8 +52,9 @@ func (c container) memoryLimitBounds() bounds {
 	return b
 }
 
-// testedCPUBounds returns the lower and upper bounds of a CPU amount that trials have tested as a CPU limit. A Job
-// without a deadline gets no more CPU than today, because nobody has asked for the Job to be faster.
+// testedCPUBounds returns the minimum and the maximum of a CPU request or limit that is found by running load tests
+// under different CPU limits. A Job without a deadline gets no more CPU than today, because nobody has asked for the
+// Job to be faster.
 func (c container) testedCPUBounds() bounds {
 	b := c.searchBounds()
 	if today := MostForJob(c.goal, c.Limit); today > 0 && today <= c.Max {
@@ -82,8 +84,8 @@ func (c container) burstLimitBounds(request float64) bounds {
 	return bounds{most: c.goal.Steps.Down(trial.CPU, most), whyCut: cutToBounds}
 }
 
-// requestBounds returns the minimum and the maximum of a request. The minimum is least, raised to what the LimitRanges
-// demand. The maximum is the new limit, which is 0 if there is none.
+// requestBounds returns the minimum and the maximum of a request. The minimum is the argument least, or more if a
+// LimitRange demands more. The maximum is the argument limit, which is the container's new limit, or 0 for no maximum.
 func (c container) requestBounds(least, limit int64) bounds {
 	for _, r := range c.ranges() {
 		ofRange := r.Min
@@ -95,7 +97,8 @@ func (c container) requestBounds(least, limit int64) bounds {
 	return bounds{owners: c.ownersMinimums(), least: least, most: limit, whyCut: "; cut to the limit"}
 }
 
-// ownersMinimums returns the least requests that the owners of the workload allow. A limit needs room for them too.
+// ownersMinimums returns the minimum requests that the people who run the workload have set in annotations for this
+// container and resource. The minimums also apply to the limit, because a limit can't be below its request.
 func (c container) ownersMinimums() []trial.Floor {
 	var floors []trial.Floor
 	for _, m := range c.goal.Minimums {
@@ -106,9 +109,9 @@ func (c container) ownersMinimums() []trial.Floor {
 	return floors
 }
 
-// ranges returns the minimums and maximums that the cluster sets for the recommended values, such as those of a
-// LimitRange. A quota or a node that lacks room to test today's limit restricts only the trials, and not the
-// recommendation.
+// ranges returns the minimums and maximums that the cluster sets for this container and resource, such as those of a
+// LimitRange. A maximum that comes only from the room left in a quota or on a node is raised to today's limit, because
+// a lack of room for a load test is no reason to recommend a lower limit.
 func (c container) ranges() []trial.Range {
 	all := rangesOf(c.goal, c.Limit)
 	for i, r := range all {

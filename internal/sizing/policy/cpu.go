@@ -21,7 +21,9 @@ const (
 	smallSteps   = 5
 )
 
-// cpuSizes decides the CPU request and the CPU limit. A request either follows the usage, or is tested as a limit.
+// cpuSizes returns the recommended CPU request and CPU limit. If the Pod can use spare CPU above its request, the
+// request is computed from the measured usage. Otherwise the request is based on the lowest CPU limit at which a load
+// test passed. If no load test has run, today's limit stays, and only production's usage can change the request.
 func (c container) cpuSizes() Sizes {
 	switch {
 	case c.Untested:
@@ -39,21 +41,23 @@ func (c container) cpuSizes() Sizes {
 	return c.equalCPUSizes("the same as the limit")
 }
 
-// equalCPUSizes decides a CPU limit by the trials, and a request of the same amount.
+// equalCPUSizes returns a CPU limit that is based on the load tests, and a CPU request of the same amount. why explains
+// the request to the user.
 func (c container) equalCPUSizes(why string) Sizes {
 	limit := c.testedCPU(cpuRequestAndLimit)
 	return Sizes{Request: c.sameAsLimit(limit.Amount, why), Limit: limit, Tested: limit}
 }
 
-// staysWithoutCPULimit reports whether a container that has no CPU limit today also gets none. That is so if too little
-// is known about production's CPU usage to choose a limit, and the Pod need not be Guaranteed.
+// staysWithoutCPULimit reports whether a container that has no CPU limit today should get none, because the evidence is
+// too weak to choose a safe limit. It returns false if the Pod has to be Guaranteed, which requires a limit.
 func (c container) staysWithoutCPULimit() bool {
 	unknown := c.Production.RequestGap != "" || c.testProvesTooLittle() || c.WhyKept != ""
 	return unknown && c.goal.Before.Limit(c.Limit) == 0 && !IsGuaranteed(c.goal)
 }
 
-// testedCPU decides the CPU amount of a container whose trials ran with that amount as the CPU limit. The result covers
-// the lowest limit that passed plus headroom, a margin above each limit that failed, and production's usage.
+// testedCPU returns the CPU request or limit, as s says, that follows from load tests under different CPU limits. The
+// result covers the lowest limit that passed plus headroom, a margin above each limit that failed, and production's
+// usage.
 func (c container) testedCPU(s setting) Value {
 	passed := c.earlierResult()
 	if c.Earlier == 0 {
@@ -64,8 +68,9 @@ func (c container) testedCPU(s setting) Value {
 	return c.decide(s, needs, c.testedCPUBounds())
 }
 
-// cpuRequestFromUsage decides a CPU request that covers the warm service at its peak rate, and what production uses.
-// Such a request has a smaller headroom than a limit, because a Pod that exceeds its request is not throttled.
+// cpuRequestFromUsage returns a CPU request that covers the usage of the warmed-up service at its peak rate, and the
+// usage in production. The request is at most limit, unless limit is 0. The request has its own headroom, normally
+// smaller than that of a limit, because a Pod that exceeds its request is not throttled.
 func (c container) cpuRequestFromUsage(limit int64) Value {
 	c.requestFollowsUsage = true
 	c.headroom = requestHeadroom(c.goal)
@@ -89,7 +94,8 @@ func (c container) cpuRequestFromUsage(limit int64) Value {
 	return c.decide(cpuRequest, needs, c.requestBounds(leastCPURequest, limit))
 }
 
-// requestHeadroom returns the margin of a CPU request that follows the usage, as a ratio.
+// requestHeadroom returns the safety margin, such as 0.05 for 5%, that is added to the measured CPU usage to get a CPU
+// request. If the scenario file sets no margin for requests, it returns the margin for CPU limits.
 func requestHeadroom(g trial.Goal) float64 {
 	return *cmp.Or(g.Tuning.Headroom.CPURequest, &g.Tuning.Headroom.CPU)
 }
@@ -104,9 +110,9 @@ func (c container) productionsCPUNeeds() []need {
 	return []need{usual, c.loadThatHPAAllows()}
 }
 
-// loadThatHPAAllows returns the CPU usage up to which the HPA adds no Pod, as an amount that the CPU request has to
-// cover. On a busy node, a Pod with a lower request would never reach the HPA's target. The amount never raises today's
-// request.
+// loadThatHPAAllows returns a minimum for the CPU request: the usage up to which the HPA adds no Pod, plus headroom. On
+// a busy node, a Pod with a lower request would never reach the HPA's target. The result never raises today's request.
+// It is the zero value if that usage is unknown, or if a load test shows the peak and the history is under a day long.
 func (c container) loadThatHPAAllows() need {
 	aim := c.Production.HPAAim
 	peakIsRecorded := aim.Covers >= EnoughPast
@@ -134,8 +140,9 @@ func (c container) keepsOwnCPULimit() bool {
 	return c.goal.Tuning.QoS == scenarios.Keep && c.goal.Before.Limit(c.Limit) > 0
 }
 
-// todaysBurstLimit returns the CPU limit that stays above the request: the container's own limit, or the default of a
-// LimitRange. It returns 0 if the container gets no CPU limit.
+// todaysBurstLimit returns today's CPU limit for a container that may use more CPU than it requests. The result is the
+// container's own limit if the scenario file asks to keep that limit, or else the default limit of a LimitRange, or
+// else 0 for no limit.
 func (c container) todaysBurstLimit() int64 {
 	if c.keepsOwnCPULimit() {
 		return c.goal.Before.Limit(c.Limit)
@@ -143,8 +150,9 @@ func (c container) todaysBurstLimit() int64 {
 	return int64(c.goal.DefaultCPULimit)
 }
 
-// burstLimit decides a CPU limit that lies above the request, or no limit. needed is the CPU of the test plus headroom.
-// The limit rises if it leaves too little room for bursts above that amount, or if a trial has failed at the limit.
+// burstLimit returns the CPU limit of a container that may use more CPU than it requests. needed is the CPU that the
+// load test required, plus headroom, in millicores. Today's limit normally stays, and a missing limit stays missing.
+// The limit rises if it leaves too little room for bursts above needed, or if a load test has failed at the limit.
 func (c container) burstLimit(needed float64) Value {
 	today := c.todaysBurstLimit()
 	if today == 0 {

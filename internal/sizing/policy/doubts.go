@@ -10,7 +10,8 @@ import (
 
 // This file says when values can't be confirmed because production needs more.
 
-// Unmet returns a sentence if the bounds hold a limit below what production has used or will fill, and "" otherwise.
+// Unmet returns a warning if the recommended limit was capped at its allowed maximum, and production needs more than
+// that limit plus headroom. Otherwise it returns "".
 func Unmet(g trial.Goal, l trial.Searched, limit Value) string {
 	if limit.Amount == 0 || limit.Amount == MostForJob(g, l.Limit) {
 		return ""
@@ -27,8 +28,9 @@ func Unmet(g trial.Goal, l trial.Searched, limit Value) string {
 	return ""
 }
 
-// Outgrown returns a sentence if production does not fit into a memory limit that was decided before this evidence was
-// known, and "" otherwise. It adds no headroom, because a search does not begin again for a figure that grew a little.
+// Outgrown returns a warning if the latest evidence from production shows that a memory limit, which was chosen
+// earlier, may be too low. Otherwise it returns "". It compares without headroom, so that a little growth does not
+// force the user to repeat the load tests.
 func Outgrown(g trial.Goal, e Evidence, limit int64) string {
 	if limit == 0 {
 		return ""

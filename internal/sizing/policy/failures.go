@@ -11,8 +11,8 @@ import (
 // need three times as much in a soak as in a short trial.
 const failureStep = 1.25
 
-// earlierResult returns the limit that an earlier search has found, as an amount that the new limit has to cover. It
-// returns the zero value if there was no earlier search.
+// earlierResult returns the limit that an earlier series of load tests has found, as a minimum for the new limit. The
+// amount is 0, which asks for nothing, if there is no such limit.
 func (c container) earlierResult() need {
 	return exactly(trial.FromEarlier, c.Earlier, "an earlier search found it, and it still holds")
 }

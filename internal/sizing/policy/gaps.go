@@ -46,9 +46,9 @@ type Gaps struct {
 	MayBePageCache int64
 }
 
-// Sentences returns two explanations for the resource r: why missing evidence keeps the request from being lowered, and
-// why missing evidence keeps the memory limit from being lowered. An explanation is "" if the evidence for that value
-// is complete.
+// Sentences returns why the request of the resource r must not be lowered, and why the memory limit must not be
+// lowered. Each sentence names something that is not known about production, and is "" if enough is known to lower the
+// value.
 func (g Gaps) Sentences(r trial.Resource) (request, limit string) {
 	amount := func(n int64) string { return AmountText(r, float64(n)) }
 	for _, row := range []struct {

@@ -26,7 +26,8 @@ func DefaultJVM(container string) *trial.Heap {
 	return &trial.Heap{Container: container, Source: "a JVM", Share: 0.25, Fillable: true}
 }
 
-// Ceiling returns the size to which the heap may grow under a memory limit. The heap must be known.
+// Ceiling returns the size in bytes to which the container's heap may grow under the given memory limit. e.Heap must
+// not be nil.
 func (e Evidence) Ceiling(limit int64) float64 {
 	return float64(e.Heap.Ceiling(scenarios.Bytes(limit)))
 }
@@ -46,9 +47,9 @@ func (e Evidence) hasProductionsLiveData() bool {
 	return e.heapFollowsLimit() && e.Production.HeapData.isKnown() && e.Production.BesideHeap.isKnown()
 }
 
-// heapIsMeasured reports whether production's live data is known, so that the rest of the heap counts as garbage.
-// That is false if the live heap is larger than its known options allow, as when a start script sets other options:
-// then nobody knows what heap another limit would give.
+// heapIsMeasured reports whether production has shown how much of a JVM's heap survives garbage collection, for a JVM
+// that sizes its heap from the memory limit. It returns false if production's heap is larger than the known JVM options
+// allow, because the heap size under another limit can't be predicted then.
 func (c container) heapIsMeasured() bool {
 	if !c.hasProductionsLiveData() {
 		return false
@@ -57,12 +58,12 @@ func (c container) heapIsMeasured() bool {
 	return today == 0 || float64(c.Production.HeapSize.Amount) <= heapRounding*c.Ceiling(today)
 }
 
-// besideHeap returns the most that the tested container holds beside its heap. Unless that was measured, all that the
-// container needed may lie beside the heap.
+// besideHeap returns how many bytes the container used outside its heap in the load tests. If that was not measured, it
+// returns all the memory that the container needed, which is the cautious assumption.
 func (c container) besideHeap() float64 { return cmp.Or(c.Rest.Amount, c.Need.Amount) }
 
-// limitForHeap returns the least limit that gives a heap of that size. The result is above Max if no allowed
-// limit does.
+// limitForHeap returns the lowest memory limit under which the heap may grow to size bytes. If no allowed limit gives
+// so large a heap, the result is above c.Max.
 func (c container) limitForHeap(size float64) float64 {
 	const mi = int(scenarios.MiB)
 	return float64(mi * sort.Search(int(c.Max)/mi+1, func(n int) bool { return c.Ceiling(int64(n*mi)) >= size }))
@@ -78,9 +79,9 @@ func (c container) limitWithRoomForHeap(least int64, rest float64) int64 {
 	return least
 }
 
-// limitSoFar returns the memory limit that would be recommended if the given needs were the only ones. The caller uses
-// that limit to compute the size of the heap, because the heap's share depends on the limit: a JVM takes half of a
-// small limit, whatever its share of a larger limit is.
+// limitSoFar returns the memory limit that would be chosen if it had to cover only the given amounts, before the limit
+// is capped at its maximum. It returns the constant unlimited if the container would get no limit. Callers compute the
+// heap's size from the result, because a runtime may size its heap from the limit.
 func (c container) limitSoFar(needs []need) int64 {
 	d := draft{container: c.withoutOwner(), setting: memoryLimit, needs: needs, bounds: c.memoryLimitBounds()}
 	floors, _ := d.floors()
@@ -90,9 +91,9 @@ func (c container) limitSoFar(needs []need) int64 {
 	return height(floors[0])
 }
 
-// testedHeapNeeds returns the amounts that the memory limit of a tested container has to cover because of its heap: the
-// heap must be large enough for the live data, and the limit large enough for a full heap. others are the amounts that
-// the limit has to cover for other reasons, from which the size of the heap follows.
+// testedHeapNeeds returns the minimums that a heap puts on the memory limit after a load test: the heap must hold the
+// program's data, and the limit must hold a full heap. others are the limit's other minimums, which affect the heap's
+// size. It returns nil if no heap is known, or if the container gets no limit.
 func (c container) testedHeapNeeds(others []need) []need {
 	if c.Heap == nil {
 		return nil
@@ -108,9 +109,9 @@ func (c container) testedHeapNeeds(others []need) []need {
 	return []need{forData, forFullHeap, c.roomBesideProductionsHeap(limit)}
 }
 
-// heapForTestedData returns the lowest memory limit at which a runtime that sizes its heap from the limit gets a heap
-// large enough for the memory that it used in the trials. Unless the live data of a JVM was read, all of that memory is
-// assumed to be in the heap.
+// heapForTestedData returns the lowest memory limit whose heap is large enough for the data that the program held in
+// the load tests. Unless a JVM's live data was measured, all the container's memory counts as such data. It returns the
+// zero value if the heap's size does not depend on the limit.
 func (c container) heapForTestedData() need {
 	if !c.heapFollowsLimit() {
 		return need{}
@@ -143,9 +144,9 @@ func (c container) roomForFullHeap(limitSoFar int64) need {
 		c.text(c.Ceiling(limit)), c.Heap.Source, c.text(c.besideHeap()+configured), c.headroomAndFilesText())
 }
 
-// untestedHeapNeed returns the lowest memory limit of an untested container that has room for a full heap plus the
-// memory that the live Pods have used. others are the amounts that the limit has to cover for other reasons, from which
-// the size of the heap follows.
+// untestedHeapNeed returns a minimum for the memory limit of a container that had no load test: room for a full heap
+// plus the memory that production's Pods may use outside the heap. others are the limit's other minimums, which affect
+// the heap's size. It returns the zero value if no heap is known.
 func (c container) untestedHeapNeed(others []need) need {
 	if c.Heap == nil {
 		return need{}

@@ -17,8 +17,9 @@ const (
 	otherWorkBy = 3
 )
 
-// MostForJob returns the most CPU that a Job without a deadline gets: today's request, or today's limit if the request
-// is to equal the limit. It returns 0 for a Job with a deadline, for memory and for a service.
+// MostForJob returns the most CPU, in millicores, that may be recommended for a Job without a deadline: today's
+// request, or today's limit if the new request has to equal the limit. It returns 0, for no maximum, if the workload is
+// a service or a Job with a deadline, or if l is a memory limit.
 func MostForJob(g trial.Goal, l trial.Limit) int64 {
 	if g.Job == nil || g.Job.MaxDuration+g.Job.Deadline > 0 || l.Resource != trial.CPU {
 		return 0
@@ -34,16 +35,16 @@ func MostForJob(g trial.Goal, l trial.Limit) int64 {
 	return today
 }
 
-// StaysAsToday reports whether the search for a Job's CPU can stop, because the Job will keep today's CPU anyway. A Job
-// without a deadline never gets more CPU than today, so the search can stop once tooLittle, an amount that was too
-// slow, is within the headroom of today's amount.
+// StaysAsToday reports whether the load tests for a Job's CPU can stop, because the Job will keep today's CPU anyway.
+// tooLittle is an amount in millicores at which the Job was too slow. The result is true if the Job has no deadline,
+// and so never gets more CPU than today, and tooLittle plus headroom already reaches today's amount.
 func StaysAsToday(g trial.Goal, l trial.Limit, tooLittle int64) bool {
 	today := MostForJob(g, l)
 	return today > 0 && float64(tooLittle)*(1+g.Tuning.Headroom.CPU) >= float64(today)
 }
 
-// LighterRun returns a sentence if the real runs of a Job take clearly longer than its trial with generous limits, and
-// "" otherwise.
+// LighterRun returns a warning if the Job's last run in production took over 1.5 times as long as generous, its test
+// run with high limits. The test then probably did less work than a real run. Otherwise it returns "".
 func LighterRun(g trial.Goal, generous trial.Trial) string {
 	if !realRunIsLonger(g, generous, ClearlyMore) {
 		return ""
@@ -52,8 +53,8 @@ func LighterRun(g trial.Goal, generous trial.Trial) string {
 		units.Time(generous.Observation.Window), units.Time(g.Job.LastRun))
 }
 
-// ShorterRun returns a sentence if the trial with generous limits ended too soon to have done the work of a real run,
-// and "" otherwise.
+// ShorterRun returns a warning, with advice, if the Job's last run in production took over three times as long as
+// generous, its test run with high limits. The test then can't have done the same work. Otherwise it returns "".
 func ShorterRun(g trial.Goal, generous trial.Trial) string {
 	if !realRunIsLonger(g, generous, otherWorkBy) {
 		return ""
@@ -62,8 +63,8 @@ func ShorterRun(g trial.Goal, generous trial.Trial) string {
 		"Give it data in workload.copy_patch (docs/jobs.md), or pass --ignore-production"
 }
 
-// realRunIsLonger reports whether the last real run took more than factor times as long as the trial. It allows for
-// today's CPU limit, because a real run is slower if it has less CPU than the trial.
+// realRunIsLonger reports whether the Job's last run in production took more than factor times as long as the test run
+// generous. It discounts the time that the Job's start and a lower CPU limit in production explain.
 func realRunIsLonger(g trial.Goal, generous trial.Trial, factor float64) bool {
 	o := generous.Observation
 	took := o.Window

@@ -23,7 +23,8 @@ type reason struct {
 // requests are the settings that today's request is a floor of.
 const requests = cpuRequest | cpuRequestAndLimit | memoryRequest
 
-// reasons returns the table of all reasons to keep today's value. If several hold, the user reads the first.
+// reasons returns the table of all rules that keep a request or a limit at today's value. If several rules apply, the
+// user sees the explanation of the first.
 func reasons() []reason {
 	return []reason{
 		// Somebody else sets the value.
@@ -66,9 +67,9 @@ func reasons() []reason {
 	}
 }
 
-// reasonsToKeep evaluates the table for the setting of d. Most reasons only keep the value from falling, and each of
-// those becomes one of the floors. Some reasons also keep the value from rising. The first of those is returned as
-// unchanged, and is not among the floors; unchanged is nil if no such reason holds.
+// reasonsToKeep returns today's value once for each rule that forbids lowering the request or limit in d, with the
+// rule's explanation. A rule that also forbids raising the value is not in floors: the first such rule is returned as
+// unchanged, which is nil if no such rule applies.
 func (d draft) reasonsToKeep() (floors []trial.Floor, unchanged *trial.Floor) {
 	for _, r := range reasons() {
 		if r.of&d.setting == 0 {
@@ -89,8 +90,8 @@ func (d draft) reasonsToKeep() (floors []trial.Floor, unchanged *trial.Floor) {
 	return floors, unchanged
 }
 
-// amountToKeep returns the amount that the reason r keeps. That is today's request or limit, unless the row has an
-// amount of its own. A value that may not rise either is exactly the value in the manifest.
+// amountToKeep returns the amount at which the rule r keeps a request or a limit. The amount is today's value, unless
+// the rule computes its own. If the rule forbids any change, the amount is exactly the one in the manifest.
 func (d draft) amountToKeep(r reason) int64 {
 	isRequest := d.setting&(cpuRequest|memoryRequest|requestAsLimit) != 0
 	switch {

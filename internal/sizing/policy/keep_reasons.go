@@ -28,16 +28,16 @@ func when(condition bool, sentence string) string {
 	return ""
 }
 
-// limitHasAnOwner returns a reason to leave the limit unchanged if another controller, such as an active VPA, sets the
-// container's values. It returns "" if the container needs more than today's limit, because that limit has to rise.
+// limitHasAnOwner returns a reason to leave the limit unchanged if another controller, such as an active VPA, manages
+// the container's resources and today's limit is high enough. Otherwise it returns "".
 func (d draft) limitHasAnOwner() string {
 	owner := d.Production.LeftTo
 	return when(owner != "" && !d.limitMustRise, "left as it is: "+owner)
 }
 
-// requestHasAnOwner returns a reason to leave the request unchanged if another controller, such as an active VPA, sets
-// the request. It returns "" if the request equals the limit today and the limit has to rise, so that the two stay
-// equal.
+// requestHasAnOwner returns a reason to leave the request unchanged if another controller, such as an active VPA,
+// manages the request, and "" otherwise. As an exception, it returns "" if the request equals a limit that has to rise,
+// so that the request rises too.
 func (d draft) requestHasAnOwner() string {
 	owner := d.Production.LeftTo
 	risesWithLimit := d.limitMustRise && d.requestIsLimit()
@@ -59,8 +59,9 @@ func (c container) outgrowsItsOwnersLimit() bool {
 	return testNeedsMore || !c.Production.LimitIsLeft
 }
 
-// untestedCPUIsAlsoALimit returns a reason to leave the CPU values unchanged if no test has run, and the CPU request is
-// also the most that a Pod gets. Only a test can show when such a Pod is throttled.
+// untestedCPUIsAlsoALimit returns a reason to leave the CPU request and limit unchanged if no load test has run and the
+// Pod can't use more CPU than it requests. Only a load test can show when such a Pod is throttled. Otherwise it returns
+// "".
 func (d draft) untestedCPUIsAlsoALimit() string {
 	return when(d.Untested && CPUNeedsTest(d.goal, d.Container), notLowered+alsoALimit)
 }
@@ -74,8 +75,8 @@ func (d draft) cpuLimitIsUntested() string {
 	return when(d.Untested, savesNothing)
 }
 
-// memoryLimitIsUntested returns a reason to keep today's memory limit if no test has run. It returns "" if the user has
-// passed --memory-limit lowest.
+// memoryLimitIsUntested returns a reason not to lower today's memory limit if no load test has run and the user has not
+// passed --memory-limit lowest. Otherwise it returns "".
 func (d draft) memoryLimitIsUntested() string {
 	switch {
 	case !d.Untested || d.asksForLowestLimit():
@@ -88,9 +89,9 @@ func (d draft) memoryLimitIsUntested() string {
 	return savesNothing
 }
 
-// historyIsOfALargerHeap returns a reason to leave the memory request of an untested JVM unchanged if its history shows
-// more usage than today's limit allows. That usage is from a time with a higher limit, and says nothing about today's
-// request.
+// historyIsOfALargerHeap returns a reason to leave the memory request of a JVM unchanged if no load test has run, the
+// limit stays, and production's history shows more usage than today's limit allows. Such usage dates from a higher
+// limit, and says nothing about today's request. Otherwise it returns "".
 func (d draft) historyIsOfALargerHeap() string {
 	limit := d.bounds.most
 	limitStays := limit > 0 && limit <= d.todaysLimit() && limit >= d.goal.Before.Limit(d.Limit)
@@ -99,9 +100,9 @@ func (d draft) historyIsOfALargerHeap() string {
 	return when(applies && limitStays && usedMore, notLowered+"its history is of a larger heap")
 }
 
-// memoryLimitIsFree returns a reason to keep today's memory limit after a test if lowering the limit would save no
-// money, and "" otherwise. Only the request costs money, so a lower limit saves something only if the request falls
-// with it.
+// memoryLimitIsFree returns a reason not to lower today's memory limit if a load test has run and a lower limit would
+// save no money. Otherwise it returns "". Only the request costs money, so a lower limit saves something only if the
+// request falls with the limit.
 func (d draft) memoryLimitIsFree() string {
 	if d.Untested || !LimitStays(d.goal, d.Evidence) {
 		return ""
@@ -155,9 +156,9 @@ func (c container) requestWithoutRatio(limit int64) float64 {
 	return float64(c.withoutOwner().testedMemoryRequest(limit).Amount)
 }
 
-// cpuLimitIsFree returns a reason to keep today's CPU limit after a test, if that limit is above the request or is not
-// set. It returns "" if only the default of a LimitRange gives the container a CPU limit: burstLimit adds that default
-// as a need.
+// cpuLimitIsFree returns the explanation that a lower CPU limit, or a first one, would save no money, because only the
+// request costs money. It returns "" if no load test has run, or if the container is to get the default CPU limit of a
+// LimitRange.
 func (d draft) cpuLimitIsFree() string {
 	switch {
 	case d.Untested:
@@ -172,8 +173,8 @@ func (d draft) cpuLimitIsFree() string {
 // kept when a lower limit would save no money.
 func (d draft) freeCPULimit() int64 { return d.goal.Steps.Down(trial.CPU, d.todaysBurstLimit()) }
 
-// historyShowsNoUsage returns a reason to leave a request unchanged if no test has run, and production's usage is not
-// known either.
+// historyShowsNoUsage returns a reason to leave a request unchanged if no load test has run and production's usage is
+// not known either. Otherwise it returns "".
 func (d draft) historyShowsNoUsage() string {
 	if !d.Untested || d.Production.Usage.isKnown() {
 		return ""
@@ -182,8 +183,8 @@ func (d draft) historyShowsNoUsage() string {
 	return notLowered + cmp.Or(d.WhyKept, when(wouldBeALimit, alsoALimit), usageUnknown)
 }
 
-// nothingShowsAFirstRequest returns a reason to leave the memory request unset if a service has no request today, and
-// its test has measured no usage or has not settled.
+// nothingShowsAFirstRequest returns a reason to leave the memory request unset if the container has none today, and its
+// load test gave no reliable usage to base a request on. Otherwise it returns "".
 func (d draft) nothingShowsAFirstRequest() string {
 	getsOneAnyway := d.Untested || d.requestCoversAJobsPeak() || d.goal.Reserved.Fargate
 	if getsOneAnyway || d.todaysRequest() > 0 {
@@ -192,8 +193,8 @@ func (d draft) nothingShowsAFirstRequest() string {
 	return cmp.Or(d.callerKeepsRequest(), d.testShowsNoMemoryUsage())
 }
 
-// testShowsNoCPUUsage returns a reason to keep today's CPU request if that request is computed from the usage after the
-// warm-up, and no soak has measured that usage yet.
+// testShowsNoCPUUsage returns a reason not to lower today's CPU request if the request should be computed from the
+// usage after the warm-up, but the load tests have not measured that usage. Otherwise it returns "".
 func (d draft) testShowsNoCPUUsage() string {
 	return when(!d.Untested && d.requestFollowsUsage && d.Warm == nil, "kept: "+usageUnknown)
 }
@@ -208,8 +209,8 @@ func (d draft) cpuRequestWithoutUsage() int64 {
 // "" if the caller has given none.
 func (d draft) callerKeepsRequest() string { return when(d.WhyKept != "", notLowered+d.WhyKept) }
 
-// testShowsNoMemoryUsage returns a reason to keep today's memory request if no trial has measured what the request has
-// to cover.
+// testShowsNoMemoryUsage returns a reason not to lower today's memory request if load tests have run, but have not
+// measured the memory that the request has to cover. Otherwise, and always on Fargate, it returns "".
 func (d draft) testShowsNoMemoryUsage() string {
 	measured := d.Used.Amount > 0 || d.heapWillFill(d.bounds.most)
 	if d.requestCoversAJobsPeak() {
@@ -218,41 +219,44 @@ func (d draft) testShowsNoMemoryUsage() string {
 	return when(!d.Untested && !d.goal.Reserved.Fargate && !measured, notLowered+usageUnknown)
 }
 
-// untestedRequestWouldBeALimit returns a reason to keep today's memory request if the scenario file asks for a
-// Guaranteed Pod, and no test has run. Raising the request to a limit that stays high would only cost more.
+// untestedRequestWouldBeALimit returns a reason not to lower today's memory request if the Pod has to be Guaranteed and
+// no load test has run. The request of such a Pod is also its limit, and only a load test can show that a lower limit
+// is safe. Otherwise it returns "".
 func (d draft) untestedRequestWouldBeALimit() string {
 	return when(d.Untested && IsGuaranteed(d.goal), notLowered+alsoALimit)
 }
 
-// fargateHasNoOtherLimit returns a reason to keep today's memory request on Fargate. A Pod there gets only what it
-// requests, so the request of a container without a limit acts as its limit.
+// fargateHasNoOtherLimit returns a reason not to lower today's memory request after a load test if the Pod runs on
+// Fargate, and "" otherwise. A Fargate Pod gets only what it requests, so the request of a container without a limit
+// acts as its limit.
 func (d draft) fargateHasNoOtherLimit() string {
 	return when(!d.Untested && d.goal.Reserved.Fargate, notLowered+onFargate)
 }
 
-// requestLacksEvidence returns a reason to keep today's request if production's usage is not known well enough. Gaps
-// lists the cases.
+// requestLacksEvidence returns a reason not to lower today's request if too little is known about production's usage,
+// for example because the Pods are less than an hour old. Otherwise it returns "".
 func (d draft) requestLacksEvidence() string {
 	return when(d.Production.RequestGap != "", notLowered+d.Production.RequestGap)
 }
 
-// noLimitIsLargeEnough returns a reason to leave the memory limit unset if a container without a limit has used more
-// than the upper bound for limits.
+// noLimitIsLargeEnough returns a reason to leave the memory limit unset if the container has none today, and its usage
+// in production plus headroom exceeds the highest limit that Plimsoll may set. Otherwise it returns "".
 func (d draft) noLimitIsLargeEnough() string {
 	use, found := lists.Find(d.countedUsages(), d.outgrowsAnyLimit)
 	return when(found, "none, as today: "+use.text)
 }
 
 // needExceedsToday returns a reason not to lower today's request or limit if some evidence points to an even higher
-// amount, but is too uncertain to justify a raise. Memory usage that may be page cache is an example.
+// amount, but is too uncertain to justify a raise. Memory usage that may be page cache is an example. Without such
+// evidence it returns "".
 func (d draft) needExceedsToday() string {
 	n, found := lists.Find(d.needs, func(n need) bool { return n.aboveToday })
 	return when(found, notLowered+n.Why)
 }
 
-// limitIsCloseToUnreclaimable returns a reason to keep today's memory limit if the limit is no higher than the memory
-// that can't be reclaimed, plus a wide margin. An earlier run may have raised the limit to that amount, and this run
-// must not take the raise back.
+// limitIsCloseToUnreclaimable returns a reason not to lower today's memory limit if the limit is at most the memory
+// that the kernel can't reclaim plus a wide margin, and "" otherwise. An earlier run of Plimsoll may have raised the
+// limit to that amount, and this run must not undo the raise.
 func (d draft) limitIsCloseToUnreclaimable() string {
 	if !d.Production.Unreclaimable.isKnown() || d.todaysLimit() == 0 {
 		return ""
@@ -261,39 +265,39 @@ func (d draft) limitIsCloseToUnreclaimable() string {
 	return when(f.room <= f.most*(1+d.headroom+betweenSamples)*Noise, notLowered+d.unreclaimableText())
 }
 
-// limitWasRaisedAfterAKill returns a reason to keep today's memory limit if a Pod was OOM-killed at a somewhat lower
-// limit. The user has probably raised the limit because of that kill.
+// limitWasRaisedAfterAKill returns a reason not to lower today's memory limit if a Pod was OOM-killed at a somewhat
+// lower limit, and "" otherwise. The user has probably raised the limit because of that kill.
 func (d draft) limitWasRaisedAfterAKill() string {
 	return when(d.Production.Killed.isKnown() && d.afterKill().Amount == 0, notLowered+d.killText())
 }
 
-// podWasEvicted returns a reason to keep today's memory request if a node has evicted a Pod for memory. A node first
-// evicts the Pods that exceed their requests the most.
+// podWasEvicted returns a reason not to lower today's memory request if a node has evicted a Pod for memory, and ""
+// otherwise. A node first evicts the Pods that exceed their requests the most.
 func (d draft) podWasEvicted() string {
 	evicted := d.Production.Evicted
 	return when(evicted.isKnown(), notLowered+evicted.Source+" was evicted for memory"+Since(evicted.Ago))
 }
 
-// limitLacksEvidence returns a reason to keep today's memory limit if production's peaks are not known well enough.
-// Gaps lists the cases.
+// limitLacksEvidence returns a reason not to lower today's memory limit if too little is known about production's
+// peaks, for example because the last day was not recorded. Otherwise it returns "".
 func (d draft) limitLacksEvidence() string {
 	return when(d.Production.LimitGap != "", notLowered+d.Production.LimitGap)
 }
 
-// testIsLighterThanProduction returns a reason to keep today's value if the live Pods use clearly more than the tested
-// Pod did, and less than a day of their usage is known.
+// testIsLighterThanProduction returns a reason not to lower today's request or limit if production's Pods use clearly
+// more than the load-tested Pod did, and less than a day of their usage is known. Otherwise it returns "".
 func (d draft) testIsLighterThanProduction() string {
 	return when(d.testProvesTooLittle(), notLowered+"the test is lighter than production")
 }
 
-// historyShowsNoMemory returns a reason to keep today's memory limit if the user has passed --memory-limit lowest, but
-// no test has run and the history shows no memory usage either.
+// historyShowsNoMemory returns a reason not to lower today's memory limit if the user has passed --memory-limit lowest,
+// but no load test has run and production's memory usage is not known either. Otherwise it returns "".
 func (d draft) historyShowsNoMemory() string {
 	return when(d.Untested && d.asksForLowestLimit() && !d.mostUsed().isKnown(), notLowered+usageUnknown)
 }
 
-// callerKeepsLimit returns Evidence.WhyKept as a reason to keep today's memory limit after a test. Without a test it
-// returns "", because WhyKept is then about the request alone.
+// callerKeepsLimit returns the caller's own reason (Evidence.WhyKept) not to lower today's memory limit. It returns ""
+// if the caller gave none, or if no load test has run, because the caller's reason is then only about the request.
 func (d draft) callerKeepsLimit() string { return when(!d.Untested, d.callerKeepsRequest()) }
 
 // limitInManifest returns today's limit without what a LimitRange or a VPA has added, or 0 if there is none.

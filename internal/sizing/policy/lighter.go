@@ -26,8 +26,9 @@ type SoakUse struct {
 	Unpaid float64
 }
 
-// LightestSoak returns the usage of the passed soak in which the container used the least. The lowest usage counts so
-// that a later soak can't undo the finding that the test is lighter than production.
+// LightestSoak returns the container's usage in the soak (a long load test at a constant rate) in which it used the
+// least, or the zero value if no soak has passed. The lowest usage counts so that a later soak can't undo the finding
+// that the test loads the container less than production does.
 func LightestSoak(trials []trial.Trial, l trial.Limit) SoakUse {
 	var least SoakUse
 	for _, t := range trials {
@@ -43,7 +44,8 @@ func LightestSoak(trials []trial.Trial, l trial.Limit) SoakUse {
 	return least
 }
 
-// busiestReplica returns the highest mean CPU or working set of any replica in the trial, or 0 if none is known.
+// busiestReplica returns the usage of the replica that used the most in the load test t: its mean CPU in millicores or
+// its working set in bytes, depending on l.Resource. It returns 0 if no usage is known.
 func busiestReplica(t trial.Trial, l trial.Limit) float64 {
 	var most float64
 	for _, c := range t.Observation.Containers {
@@ -79,9 +81,10 @@ func unpaidMemory(t trial.Trial, l trial.Limit) float64 {
 	return most
 }
 
-// TestIsLighter reports whether the live Pods use clearly more than the tested Pod did in the soak, either as measured
-// or when scaled to the soak's request rate. It returns false for a JVM whose live data was measured, because the limit
-// then covers that live data directly.
+// TestIsLighter reports whether production's Pods use over 1.5 times the CPU or memory that the load-tested Pod used,
+// which suggests that the test is unrealistically light. If production gets fewer requests, the test's usage may be
+// scaled down first. It returns false if the test's usage is unknown, or if a JVM's live data was measured in
+// production, because the limit then covers that data directly.
 func (e Evidence) TestIsLighter() bool {
 	if e.hasProductionsLiveData() || e.Soak.Amount == 0 {
 		return false

@@ -59,9 +59,9 @@ func LimitStays(g trial.Goal, e Evidence) bool {
 	return hasRequest && !memoryIsEqual(g, e.Container) && !e.FillsLimit
 }
 
-// heldInTrials returns the memory limit that the trials call for: the memory that the container needed in them plus
-// headroom, plus program files, plus what forked workers will copy. It returns the zero value for a JVM with known live
-// data, because the usage of such a JVM depends on its limit.
+// heldInTrials returns a minimum for the memory limit: the memory that the container needed in the load tests, plus
+// headroom, program files and what forked workers will copy. It returns the zero value if a better figure exists: the
+// measured live data of a JVM, or a limit from earlier load tests that is still high enough.
 func (c container) heldInTrials() need {
 	amount := c.testedMemory().Amount*(1+c.headroom) + c.Files + c.Shared
 	switch {
@@ -83,7 +83,8 @@ func (c container) soakSettledHigher() bool {
 	return Outgrew(c.goal, trial.Memory, sizedFor, c.Level.Amount)
 }
 
-// testedMemory returns the memory that the trials have needed.
+// testedMemory returns how much memory the container needed in the load tests: the amount from the short tests, or the
+// level at which a long soak settled if that level is clearly higher.
 func (c container) testedMemory() Figure {
 	if c.soakSettledHigher() {
 		return c.Level
@@ -91,8 +92,8 @@ func (c container) testedMemory() Figure {
 	return c.Need
 }
 
-// cachesBesideNeed returns the lowest memory limit that has room for the tested usage plus the configured caches and
-// in-memory volumes at their full sizes.
+// cachesBesideNeed returns the lowest memory limit that has room for the usage in the load tests plus the configured
+// caches and in-memory volumes at their full sizes. It returns the zero value if none of those is configured.
 func (c container) cachesBesideNeed() need {
 	size, names := c.configured()
 	if size == 0 {
@@ -114,9 +115,9 @@ func (c container) configured() (size float64, names string) {
 	return size, strings.Join(all, ", ")
 }
 
-// lowestUntestedLimitNeeds returns the amounts that a memory limit has to cover if the user lets it fall without a
-// test. Production's usage stands in for the result of a trial. That may count a cache or a heap twice, so none of
-// these amounts raises today's limit.
+// lowestUntestedLimitNeeds returns the minimums for the memory limit if the user has passed --memory-limit lowest and
+// no load test has run. Production's usage replaces the result of a test, with wide margins. Those margins may count a
+// cache or a heap twice, so they never raise today's limit.
 func (c container) lowestUntestedLimitNeeds() []need {
 	needs := c.productionsLimitNeeds()
 	most := c.mostUsed()

@@ -55,7 +55,8 @@ type usage struct {
 // withHeadroom returns the memory limit that covers the usage.
 func (u usage) withHeadroom() float64 { return float64(u.Amount) * (1 + u.headroom) }
 
-// usages returns each amount of memory that production is known to have used.
+// usages returns the known measurements of the container's memory in production, such as its usual usage and its peak,
+// each with the headroom that a limit has to add.
 func (c container) usages() []usage {
 	p := c.Production
 	say := func(r Reading, format string) string {
@@ -74,13 +75,15 @@ func (c container) usages() []usage {
 	return slices.DeleteFunc(all, func(u usage) bool { return !u.isKnown() })
 }
 
-// countedUsages returns the usages that the limit has to cover. If the heap of a JVM was measured, the usages are
-// mostly garbage, and only an eviction counts.
+// countedUsages returns the measurements of production's memory usage that the limit has to cover. Normally all of them
+// count. For a JVM whose live data was measured, only the usage at an eviction counts, because the other measurements
+// are mostly uncollected garbage.
 func (c container) countedUsages() []usage {
 	return slices.DeleteFunc(c.usages(), func(u usage) bool { return c.heapIsMeasured() && !u.isEviction })
 }
 
-// mostUsed returns the largest usage, which is the zero usage if none is known.
+// mostUsed returns the highest measurement of the container's memory usage in production. The result's Amount is 0 if
+// there is no measurement.
 func (c container) mostUsed() usage {
 	var most usage
 	for _, use := range c.usages() {
@@ -97,15 +100,17 @@ func (c container) outgrowsAnyLimit(use usage) bool {
 	return c.todaysLimit() == 0 && use.mayBePageCache && use.withHeadroom() > float64(c.Max)
 }
 
-// roomAboveHPAAim returns a memory limit that lies safely above the usage at which the HPA adds Pods. With a lower
-// limit, the HPA's target would have to fall too, which could keep the HPA from scaling in.
+// roomAboveHPAAim returns a minimum for the memory limit that lies safely above the usage at which the HPA adds Pods.
+// With a lower limit, the HPA's target would have to fall too, which could keep the HPA from scaling in. The result
+// never raises today's limit, and is the zero value if no HPA scales on memory.
 func (c container) roomAboveHPAAim() need {
 	aim := float64(c.Production.HPAAim.Amount)
 	return c.upToTodaysLimit(aim*limitOverAim, "its HPA aims at "+c.text(aim), plus(limitOverAim-1))
 }
 
-// afterKill returns twice the memory limit at which a live Pod was OOM-killed, because nobody knows how much more the
-// Pod wanted. It returns the zero value if there was no kill, or if the user has raised the limit a little since.
+// afterKill returns a minimum for the memory limit after an OOM kill in production: twice the limit at which the Pod
+// was killed, and at least 100Mi more than that limit. It returns the zero value if there was no kill, or if the limit
+// has since been raised, but not beyond that minimum or possibly by resizing the Pod.
 func (c container) afterKill() need {
 	killedAt := c.Production.Killed.Amount
 	step := max(killedAt, leastKillStep)
@@ -163,8 +168,9 @@ func (c container) fullness() fullness {
 	return f
 }
 
-// nearlyFull returns a higher memory limit if the live Pods have nearly filled today's limit, so that the limit rises
-// before an OOM kill. Page cache and garbage do not count, so neither can raise the new limit again.
+// nearlyFull returns a higher memory limit if memory that the kernel can't reclaim has nearly filled today's limit in
+// production, so that the limit rises before an OOM kill. It returns the zero value if the limit is not nearly full, or
+// if a higher limit would only enlarge the heap.
 func (c container) nearlyFull() need {
 	f := c.fullness()
 	headroom := c.headroom + betweenSamples

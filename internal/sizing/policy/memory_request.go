@@ -30,7 +30,8 @@ func (c container) memoryRequest(limit Value) Value {
 	return c.testedMemoryRequest(limit.Amount)
 }
 
-// testedMemoryRequest decides the memory request after a test. A limit of 0 is not set.
+// testedMemoryRequest returns the recommended memory request of a container that was load-tested. limit is the
+// container's new memory limit, or 0 if it gets none.
 func (c container) testedMemoryRequest(limit int64) Value {
 	if why := c.whyRequestEqualsLimit(limit); why != "" {
 		return c.sameAsLimit(limit, why)
@@ -62,7 +63,8 @@ func (c container) whyRequestEqualsLimit(limit int64) string {
 	return ""
 }
 
-// equalText returns the sentence of a memory request that equals its limit because of the Pod's QoS class, or as today.
+// equalText returns the sentence that explains why the memory request equals the limit: either the Pod is Guaranteed,
+// or the two are equal today.
 func (c container) equalText() string {
 	if IsGuaranteed(c.goal) {
 		return "the same as the limit (Guaranteed)"
@@ -81,7 +83,8 @@ func (c container) usedInTrials() need {
 		"it used %s %s, plus %s%s", c.text(c.Used.Amount), inTrial(c.Used), c.text(margin), c.workersText())
 }
 
-// heapWillFill reports whether garbage will fill a heap whose size is known under that limit.
+// heapWillFill reports whether the container has a heap that garbage will in time fill to its maximum size, and that
+// size is known under the given memory limit. A limit of 0 means no limit.
 func (c container) heapWillFill(limit int64) bool {
 	return c.Heap != nil && c.Heap.Fillable && (limit > 0 || !c.heapFollowsLimit())
 }
@@ -102,14 +105,14 @@ func (c container) testedHeapWhenFull(limit int64) need {
 		c.text(heap), c.text(c.besideHeap()), units.Percent(c.headroom/2))
 }
 
-// requestCoversAJobsPeak reports whether the container is that of a Job whose limit stays. Its request then covers the
-// peak, as a limit would, because an evicted Job loses its work.
+// requestCoversAJobsPeak reports whether the container belongs to a Job and keeps a memory limit that is above its
+// request or unset. The request then has to cover the Job's peak usage, because an evicted Job loses its work.
 func (c container) requestCoversAJobsPeak() bool {
 	return c.goal.Job != nil && LimitStays(c.goal, c.Evidence)
 }
 
-// peakOfJob returns the lowest memory limit that the Job could have, as an amount that the Job's memory request has to
-// cover.
+// peakOfJob returns a minimum for a Job's memory request that covers the Job's peak usage: the lowest memory limit that
+// would be safe for the Job. It returns the zero value if no test run has shown how much memory the Job needs.
 func (c container) peakOfJob() need {
 	if !c.Measured && !c.Passed {
 		return need{}
@@ -144,8 +147,9 @@ func (c container) cacheWhenFull() need {
 		"%s will fill its %s, plus %s", cache.Source, c.text(size), units.Percent(c.headroom/2))
 }
 
-// fargateMemoryRequest decides a request that covers all that the limit does. The requests choose the machine of a
-// Fargate Pod, so there is no spare memory to use.
+// fargateMemoryRequest returns the memory request of a container on Fargate: the same amount as limit or, if no limit
+// is set, as much as a limit would have to cover. Fargate sizes a Pod's machine by the requests, so the container can't
+// count on memory beyond its request.
 func (c container) fargateMemoryRequest(limit Value) Value {
 	if limit.Amount > 0 {
 		return c.sameAsLimit(limit.Amount, "the same as the limit: "+onFargate)
@@ -174,8 +178,9 @@ func (c container) untestedMemoryRequest(limit Value) Value {
 	return c.decide(memoryRequest, needs, allowed)
 }
 
-// unmeasuredHeapWhenFull returns the memory request of an untested JVM whose heap will in time hold more garbage than
-// its present usage shows.
+// unmeasuredHeapWhenFull returns a minimum for the memory request of a JVM whose live data is not known and that had no
+// load test. The minimum allows for garbage that will in time fill the heap under the given memory limit. It returns
+// the zero value for any other container, and if the heap is a share of a limit that does not rise.
 func (c container) unmeasuredHeapWhenFull(limit int64) need {
 	if c.Heap == nil || !c.Heap.Fillable || c.Heap.Lean || c.heapIsMeasured() {
 		return need{}

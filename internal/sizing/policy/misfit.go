@@ -29,7 +29,8 @@ func Misfits(g trial.Goal, trials []trial.Trial) []Misfit {
 	return all
 }
 
-// evidenceOfCheck returns what the trials of a check know of production and of the container's heap.
+// evidenceOfCheck collects what is known about production's usage and about the container's heap from trials, which are
+// load tests that ran at today's requests and limits.
 func evidenceOfCheck(g trial.Goal, l trial.Searched, trials []trial.Trial) Evidence {
 	e := Evidence{Searched: l}
 	if heap, known := g.HeapOf(l.Container); known {
@@ -46,8 +47,8 @@ func evidenceOfCheck(g trial.Goal, l trial.Searched, trials []trial.Trial) Evide
 	return e
 }
 
-// limitMisfit returns a sentence if something will outgrow today's memory limit after the minutes of a test, and ""
-// otherwise.
+// limitMisfit returns a warning if today's memory limit is too low for the maximum heap, for the configured caches, or
+// for what production has used. A load test of a few minutes may pass despite that. Otherwise it returns "".
 func (c container) limitMisfit() string {
 	limit := c.goal.Before.Limit(c.Limit)
 	if c.Resource != trial.Memory || limit == 0 {

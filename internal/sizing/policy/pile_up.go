@@ -42,8 +42,9 @@ type PileUp struct {
 	KilledAt int64
 }
 
-// roomForStall returns a memory limit with room for the requests that pile up while a dependency stalls. That amount is
-// an estimate, so it never raises today's limit: whyStallKeepsLimit then keeps today's limit instead.
+// roomForStall returns a minimum for the memory limit, with room for the requests that wait in the container while a
+// dependency, such as a database, does not answer. It returns the zero value if stalls need not be covered, or if the
+// estimate is too uncertain or too high to justify a limit below today's.
 func (c container) roomForStall() need {
 	if c.PileUp == nil || c.whyStallKeepsLimit() != "" {
 		return need{}
@@ -51,8 +52,9 @@ func (c container) roomForStall() need {
 	return exactly(trial.FromPileUp, c.limitForStall(), "%s", c.pileUpText())
 }
 
-// whyStallKeepsLimit returns why today's limit stays because of a stall, or "" if the limit may follow the pile-up.
-// A limit is not lowered by less than noise, or each run would change it.
+// whyStallKeepsLimit returns a reason to keep today's memory limit for the requests that would wait in the container
+// while a dependency does not answer. There is such a reason if their memory was not measured, or if the limit that
+// they need is near or above today's limit, or above the allowed maximum. Otherwise it returns "".
 func (c container) whyStallKeepsLimit() string {
 	if c.PileUp == nil {
 		return ""
@@ -83,8 +85,9 @@ func (c container) pileUpText() string {
 		units.Count(c.requestsInStall(), "request"), units.Time(c.goal.Tuning.PileUp.Stall))
 }
 
-// limitForStall returns the least limit that covers the stall. It returns the limit of a soak that has passed, unless
-// the stall has outgrown that limit: a few Mi more of an estimate are not worth another soak.
+// limitForStall returns the lowest memory limit with room for the requests that wait while a dependency does not
+// answer. If a soak has already passed at a new limit that is only slightly lower, it returns the soak's limit, because
+// a few Mi more in an estimate are not worth another soak.
 func (c container) limitForStall() int64 {
 	limit := c.limitForRequests(c.requestsInStall())
 	soakedAtNewLimit := c.Soaked > 0 && c.Soaked != c.todaysLimit()
@@ -94,14 +97,15 @@ func (c container) limitForStall() int64 {
 	return limit
 }
 
-// requestsInStall returns how many requests wait at the end of the stall.
+// requestsInStall returns how many requests wait in one Pod after a dependency has not answered for the configured
+// time: the peak rate times that time, capped at the configured maximum of requests in flight.
 func (c container) requestsInStall() int {
 	asked := c.goal.Tuning.PileUp
 	return min(int(math.Ceil(c.PileUp.Rate*asked.Stall.Seconds())), asked.MaxInFlight)
 }
 
-// limitForRequests returns the least limit with room for n requests in flight. Their data may be in the heap, and their
-// connections are beside the heap.
+// limitForRequests returns the lowest memory limit with room for the container's usual memory plus n requests in
+// flight, with headroom. The result may exceed the highest limit that is allowed.
 func (c container) limitForRequests(n int) int64 {
 	c.Max = beyondAnyNode
 	added := c.addedInStall(n)
@@ -119,8 +123,8 @@ func (c container) limitForRequests(n int) int64 {
 	return c.limitWithRoomForHeap(limit, (c.besideHeap()+float64(n)*leastPerRequest)*(1+c.headroom)+c.Files)
 }
 
-// heldBeforeStall returns what the container usually holds, in the test or in production. The garbage of a JVM does
-// not count.
+// heldBeforeStall returns how many bytes the container holds while its dependencies answer normally: the larger of its
+// usage in the load tests and in production. For a JVM whose live data was measured, garbage does not count.
 func (c container) heldBeforeStall() float64 {
 	if c.LiveData.Amount > 0 {
 		return c.inHeapBeforeStall() + c.besideHeap()
@@ -133,7 +137,9 @@ func (c container) heldBeforeStall() float64 {
 	return held
 }
 
-// inHeapBeforeStall returns the live data of a JVM. If that was not read, it returns all that the container holds.
+// inHeapBeforeStall returns how many bytes of the heap are in use while the container's dependencies answer normally.
+// For a JVM, that is its live data. If the live data was not measured, it returns all the memory that the container
+// holds.
 func (c container) inHeapBeforeStall() float64 {
 	if c.LiveData.Amount == 0 {
 		return c.heldBeforeStall()
@@ -141,8 +147,9 @@ func (c container) inHeapBeforeStall() float64 {
 	return max(c.LiveData.Amount, float64(c.Production.HeapData.Amount))
 }
 
-// addedInStall returns the memory that n requests in flight add in a real stall. If that was not measured, it returns
-// a guess: as much again as the container holds, and wideMargin at least.
+// addedInStall returns how many bytes n requests add while they wait for a dependency that does not answer, including a
+// safety factor. If their memory was not measured, it returns a generous guess, which is at least the container's usual
+// memory and at least 256Mi.
 func (c container) addedInStall(n int) float64 {
 	least := float64(n) * leastPerRequest
 	if c.whyUnmeasured() != "" {
@@ -151,9 +158,9 @@ func (c container) addedInStall(n int) float64 {
 	return max(realStall*c.addedOnLine(n), least)
 }
 
-// whyUnmeasured returns why the memory that a stall needs is unknown, or "" if it was measured. If memory stayed flat
-// as requests piled up, that counts as a fixed pool of workers only if the replies came in turns. Otherwise the
-// requests may have reused spare memory, or never reached the server.
+// whyUnmeasured returns why the memory of requests that wait for a stalled dependency is unknown, or "" if a load test
+// has measured that memory. A test in which memory stopped growing with more requests counts only if the replies came a
+// few at a time, as from a fixed pool of workers. Otherwise the requests may never have reached the server.
 func (c container) whyUnmeasured() string {
 	if c.PileUp.Unmeasured != "" || c.PileUp.InTurns {
 		return c.PileUp.Unmeasured
@@ -164,8 +171,9 @@ func (c container) whyUnmeasured() string {
 	return ""
 }
 
-// addedOnLine returns how much memory n requests in flight add. It reads that amount from the points of memory against
-// requests in flight that a trial has measured, and extrapolates beyond the last point.
+// addedOnLine returns how many bytes n requests in flight add, according to a load test that measured memory at rising
+// numbers of concurrent requests. It uses the first measurement with n requests or more, and extrapolates if n is
+// beyond the last measurement.
 func (c container) addedOnLine(n int) float64 {
 	points := c.PileUp.Line.Points
 	for _, p := range points {
@@ -178,9 +186,9 @@ func (c container) addedOnLine(n int) float64 {
 	return float64(last.Memory-points[0].Memory) + slope*float64(n-last.InFlight) + c.addedBySlowPool()
 }
 
-// slopeOfLine returns the bytes per request by which memory is extrapolated beyond the last point of the pile-up, and
-// whether the growth levels off. Spare workers and spare memory hide the first requests, so the last step counts if it
-// is the steepest. That step does not count if a busy server has started all its new workers in it.
+// slopeOfLine returns how many bytes each further request in flight is expected to add, beyond the highest concurrency
+// that a load test has measured. levelsOff is true if memory had nearly stopped growing at that concurrency. The slope
+// is normally the steeper of the whole test and its last step, because spare memory hides the first requests.
 func (c container) slopeOfLine() (bytes float64, levelsOff bool) {
 	line := c.PileUp.Line
 	points := line.Points
@@ -212,7 +220,8 @@ func (c container) slopeOfLine() (bytes float64, levelsOff bool) {
 	return max(whole, end), false
 }
 
-// requestsAfter returns the total number of requests that the pile-up sent in its steps after the point p.
+// requestsAfter returns how many requests a load test with rising concurrency sent in all its steps after the step p.
+// points has one entry for each step.
 func requestsAfter(points []trial.PileUpPoint, p trial.PileUpPoint) int {
 	sent := 0
 	for _, later := range points {
@@ -223,8 +232,9 @@ func requestsAfter(points []trial.PileUpPoint, p trial.PileUpPoint) int {
 	return sent
 }
 
-// addedBySlowPool returns what a pool of workers adds in the rest of a stall, if the pool goes on growing as it did
-// while it was kept busy. Its replies still came in turns then, so the pool is either full or starts workers slowly.
+// addedBySlowPool returns how many more bytes a server's pool of workers would take during a dependency's stall, if the
+// pool kept growing as fast as it did in the load test, which is shorter than a stall. It returns 0 if the test showed
+// no sign of such a pool.
 func (c container) addedBySlowPool() float64 {
 	if !c.PileUp.InTurns {
 		return 0

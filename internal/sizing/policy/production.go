@@ -63,7 +63,7 @@ type Reading struct {
 	Rate float64
 }
 
-// isKnown reports whether the reading has an amount.
+// isKnown reports whether production has shown this figure, which is so if the amount is above 0.
 func (r Reading) isKnown() bool { return r.Amount > 0 }
 
 // ProductionOf returns what the stored facts say about one resource of a container. Run logs and reports store
@@ -116,12 +116,12 @@ func IsUsed(kind trial.LiveKind) bool {
 	}, kind)
 }
 
-// usages returns the readings that say how much the container has used.
+// usages returns pointers to the fields of p that measure how much the container has used in production.
 func (p *Production) usages() []*Reading {
 	return []*Reading{&p.Usage, &p.Held, &p.Peak, &p.Sampled, &p.Evicted}
 }
 
-// coversADay reports whether one of the usages was watched for a day or more.
+// coversADay reports whether any measurement of the container's usage in production spans a day or more.
 func (p Production) coversADay() bool {
 	return slices.ContainsFunc(p.usages(), func(r *Reading) bool { return r.Covers >= EnoughPast })
 }

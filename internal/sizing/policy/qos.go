@@ -30,9 +30,9 @@ func isBurstable(c trial.ContainerSettings) bool {
 	return cmp.Or(c.CPURequest, c.CPULimit) != c.CPULimit || cmp.Or(c.MemoryRequest, c.MemoryLimit) != c.MemoryLimit
 }
 
-// memoryIsEqual reports whether the memory request of a container has to equal its limit, because the Pod is Guaranteed
-// or because the two are equal today. A search that an earlier release has stored lacks Tuning.MemoryLimit, and lets
-// the two differ.
+// memoryIsEqual reports whether the new memory request of a container has to equal its new limit, because the Pod is
+// Guaranteed or because the two are equal today. Being equal today does not count if g.Tuning.MemoryLimit is empty, as
+// in runs that an older release of Plimsoll has stored.
 func memoryIsEqual(g trial.Goal, container string) bool {
 	c, _ := g.Before.Of(container)
 	equalToday := c.MemoryLimit > 0 && cmp.Or(c.MemoryRequest, c.MemoryLimit) == c.MemoryLimit
@@ -56,20 +56,22 @@ func NeedsQuota(g trial.Goal, container string) bool {
 	return cpuMayBurst(g, container) && g.Tuning.CPURequest != scenarios.WarmUsage
 }
 
-// IsWarm reports whether l is a CPU limit that no trial searches for. The CPU request of its container is then computed
-// from the usage after the warm-up.
+// IsWarm reports whether l names the CPU of a container whose request is computed from its usage after the warm-up. It
+// returns false for memory, and if the CPU request has to be found by load tests under different CPU limits.
 func IsWarm(g trial.Goal, l trial.Limit) bool {
 	return l.Resource == trial.CPU && cpuMayBurst(g, l.Container) && !NeedsQuota(g, l.Container)
 }
 
-// CPUNeedsTest reports whether the CPU request of a container is also the most that the container gets. Only a test can
-// find such a request: a history shows means over minutes, and a limit throttles within milliseconds.
+// CPUNeedsTest reports whether the container can't count on more CPU than it requests, so that only a load test can
+// find its CPU request. Production's history is not enough, because it shows means over minutes, and throttling happens
+// within milliseconds.
 func CPUNeedsTest(g trial.Goal, container string) bool {
 	hasLimit := g.Before.Limit(trial.Limit{Container: container, Resource: trial.CPU}) > 0
 	return IsGuaranteed(g) || NeedsQuota(g, container) || (hasLimit && !cpuMayBurst(g, container))
 }
 
-// MayRequestLess reports whether l is a memory limit whose request a search may put below that limit.
+// MayRequestLess reports whether the recommended memory request of the container that l names may be lower than its
+// memory limit. It returns false if the two have to be equal, as in a Guaranteed Pod, and if l names CPU.
 func MayRequestLess(g trial.Goal, l trial.Searched) bool {
 	if g.Job != nil {
 		return LimitStays(g, Evidence{Searched: l})

@@ -7,8 +7,9 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// Scheduled returns the settings with one more container, which has no name, so that all requests add up to what the
-// scheduler reserves for the Pod. On Fargate, the scheduler reserves a whole machine.
+// Scheduled returns a copy of the containers' settings s, with an unnamed placeholder container appended. The
+// placeholder requests the CPU and memory that the scheduler reserves for the Pod beyond the requests in s, so that the
+// sum of all requests is the Pod's true reservation. On Fargate, that reservation is a whole machine.
 func Scheduled(x trial.Reserved, s trial.Settings) trial.Settings {
 	isSidecar := func(c trial.ContainerSettings) bool { return slices.Contains(x.Sidecars, c.Container) }
 	cpu, memory := slices.DeleteFunc(slices.Clone(s), isSidecar).Requested()

@@ -8,8 +8,9 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// LeastSafe returns the lowest memory limit that is safe for the container, whatever today's limit is. The result also
-// says how long a stall the recommended limit covers. A recommended limit of 0 is not set.
+// LeastSafe returns the lowest memory limit that is safe for the container, even if a higher limit is recommended. If
+// stalls have to be covered, the result also says for how long a dependency may stop answering before waiting requests
+// fill the recommended limit. recommended is 0 if the container gets no limit.
 func LeastSafe(g trial.Goal, e Evidence, recommended int64) *trial.SafeLimit {
 	c := newContainer(g, e).withoutOwner()
 	needed, testAlone := c.neededLimit()
@@ -25,8 +26,9 @@ func LeastSafe(g trial.Goal, e Evidence, recommended int64) *trial.SafeLimit {
 	return safe
 }
 
-// neededLimit returns the lowest memory limit that the container needs without a stall. It leaves out whatever only
-// keeps today's limit for lack of evidence, and testAlone is true if it had to leave out something like that.
+// neededLimit returns the lowest memory limit that the container needs while its dependencies answer normally. It
+// ignores the rules that keep today's limit merely because too little is known about production. testAlone is true if
+// such a rule applied, so that the result rests mainly on the load tests.
 func (c container) neededLimit() (limit Value, testAlone bool) {
 	testAlone = c.Production.LimitGap != "" || c.testProvesTooLittle()
 	for _, use := range c.usages() {
@@ -47,8 +49,8 @@ func (c container) neededLimit() (limit Value, testAlone bool) {
 	return c.withoutOwner().memoryLimit(), testAlone
 }
 
-// forget clears each of production's readings that equals unwanted, which is a reading that may be page cache. It keeps
-// p.Usage, even if that is equal too.
+// forget clears each measurement of production's usage that equals unwanted, so that a figure which may be mostly page
+// cache does not count. It never clears p.Usage, which has no page cache in it.
 func (p *Production) forget(unwanted Reading) {
 	for _, r := range p.usages() {
 		if *r == unwanted && r != &p.Usage {
@@ -57,7 +59,8 @@ func (p *Production) forget(unwanted Reading) {
 	}
 }
 
-// describeStall returns what the report says about a stall under that memory limit.
+// describeStall returns the report's figures about a dependency that stops answering: how many requests would wait, how
+// much memory they would take, and for how long the given memory limit would last. A limit of 0 means no limit.
 func (c container) describeStall(limit int64) *trial.Stall {
 	p := c.PileUp
 	asked := c.goal.Tuning.PileUp

@@ -23,7 +23,7 @@ type Value struct {
 	Floors []trial.Floor
 }
 
-// Why returns the sentence of the floor that has decided the value.
+// Why returns the sentence that explains to the user why the request or limit has its amount.
 func (v Value) Why() string { return v.Floors[0].Why }
 
 // Size returns the request and the limit that Plimsoll recommends.
@@ -35,8 +35,9 @@ func Size(g trial.Goal, e Evidence) Sizes {
 	return c.sizes()
 }
 
-// SizeForTrials returns the values at which trials run. They differ from the recommended values only if somebody else
-// sets those, such as an active VPA: a test still has to show what the container needs.
+// SizeForTrials returns the request and the limit to use in load tests. They are the recommended values, computed as if
+// no other controller, such as an active VPA, managed the container, because a test still has to show what the
+// container needs.
 func SizeForTrials(g trial.Goal, e Evidence) Sizes { return newContainer(g, e).withoutOwner().sizes() }
 
 // container is one resource of a container, with all that its values depend on.
@@ -99,8 +100,9 @@ type draft struct {
 	bounds  bounds
 }
 
-// decide returns one value from its needs, its bounds and the reasons to keep today's value. The value is the largest
-// of their floors, cut to the upper bound.
+// decide returns the amount of one request or limit, with its explanations. It takes the largest of the amounts to
+// cover (needs), the allowed minimums and, if there is a reason not to lower it, today's value. It then caps the result
+// at the allowed maximum. A few reasons, such as an active VPA, also keep today's value from rising.
 func (c container) decide(s setting, needs []need, allowed bounds) Value {
 	d := draft{container: c, setting: s, needs: needs, bounds: allowed}
 	floors, unchanged := d.floors()
@@ -118,8 +120,9 @@ func (c container) decide(s setting, needs []need, allowed bounds) Value {
 	return value
 }
 
-// floors returns the floors of the three steps, with the largest first. Today's value wins a tie. If a reason leaves
-// the value unchanged, that reason comes first whatever its amount is, and unchanged is true.
+// floors returns all candidate amounts for a request or a limit, with the winner first. The candidates are what the
+// container needs, the allowed minimums, and today's value if there is a reason to keep it. Normally the largest wins.
+// If today's value may neither fall nor rise, today's value wins instead, and unchanged is true.
 func (d draft) floors() (all []trial.Floor, unchanged bool) {
 	needed := floorsOf(d.needs)
 	required := d.bounds.owners
@@ -140,8 +143,8 @@ func (d draft) floors() (all []trial.Floor, unchanged bool) {
 // unlimited is the height of a limit that is not set.
 const unlimited = math.MaxInt64
 
-// height returns the amount by which a floor is compared with other floors. A floor that leaves a limit unset counts as
-// higher than every amount.
+// height returns f.Amount for sorting, or the largest int64 if f.Amount is 0. An amount of 0 stands for "no limit",
+// which allows more than any limit does.
 func height(f trial.Floor) int64 { return cmp.Or(f.Amount, unlimited) }
 
 // need is one amount that a value has to cover. The zero need asks for nothing.
@@ -152,7 +155,8 @@ type need struct {
 	aboveToday bool
 }
 
-// floorsOf returns the lower bounds that these needs put on a value. It skips the needs that have no amount.
+// floorsOf returns the amounts among needs that a request or a limit must not fall below, each with its explanation. It
+// skips the amounts that are 0, and those that are too uncertain to raise today's value.
 func floorsOf(needs []need) []trial.Floor {
 	var floors []trial.Floor
 	for _, n := range needs {
@@ -163,14 +167,15 @@ func floorsOf(needs []need) []trial.Floor {
 	return floors
 }
 
-// exactly returns the amount, which is already rounded, with its source and explanation, as something that a value has
-// to cover.
+// exactly returns a minimum for a request or a limit, without rounding the amount. why and args are formatted into the
+// explanation for the user.
 func exactly(source trial.FloorSource, amount int64, why string, args ...any) need {
 	return need{Floor: trial.Floor{Source: source, Amount: amount, Why: fmt.Sprintf(why, args...)}}
 }
 
-// roundedUp returns the amount rounded up to a step, with its source and explanation, as something that a value has to
-// cover. It returns the zero value if the amount is not known.
+// roundedUp returns a minimum for a request or a limit, with the amount rounded up to the next value that Plimsoll may
+// recommend. why and args are formatted into the explanation for the user. If the amount is not positive, it returns
+// the zero value, which asks for nothing.
 func (c container) roundedUp(source trial.FloorSource, amount float64, why string, args ...any) need {
 	if amount <= 0 {
 		return need{}
@@ -178,13 +183,13 @@ func (c container) roundedUp(source trial.FloorSource, amount float64, why strin
 	return exactly(source, c.roundUp(amount), why, args...)
 }
 
-// aboveToday returns a need that keeps today's value from falling, but does not raise that value. why is the
-// explanation for the user.
+// aboveToday returns a marker that keeps today's request or limit from being lowered, without raising it. Callers use
+// the marker in place of an uncertain estimate that exceeds today's value. why is the explanation for the user.
 func aboveToday(why string) need { return need{Floor: trial.Floor{Why: why}, aboveToday: true} }
 
-// upToTodaysLimit returns an amount that production has used, as something that the limit has to cover. An amount above
-// today's limit only keeps that limit, because page cache and garbage fill any limit, and each run would raise the
-// limit again. Otherwise margin is appended to the explanation why.
+// upToTodaysLimit returns amount, rounded up, as a minimum for the memory limit, explained by why followed by margin.
+// If the amount exceeds today's limit, it instead returns a marker that only keeps today's limit from being lowered.
+// Page cache and garbage fill any limit, so raising the limit for such an amount would raise it again in each run.
 func (c container) upToTodaysLimit(amount float64, why, margin string) need {
 	if today := c.todaysLimit(); today > 0 && c.roundUp(amount) > today {
 		return aboveToday(why)
@@ -192,7 +197,7 @@ func (c container) upToTodaysLimit(amount float64, why, margin string) need {
 	return c.roundedUp(trial.FromProduction, amount, "%s%s", why, margin)
 }
 
-// roundUp returns the next amount that Plimsoll may recommend.
+// roundUp rounds an amount in millicores or bytes up to the next value that Plimsoll may recommend.
 func (c container) roundUp(amount float64) int64 { return c.goal.Steps.RoundUp(c.Resource, amount) }
 
 // sameAsLimit returns a request of the same amount as limit, with why as its explanation. If another controller sets
@@ -207,8 +212,9 @@ func (c container) todaysLimit() int64 {
 	return max(c.goal.Before.Limit(c.Limit), c.Production.GivenLimit)
 }
 
-// todaysRequest returns today's request, or the limit if the request is missing, as in Kubernetes. For a CPU request
-// that will equal its limit, it prefers today's limit.
+// todaysRequest returns today's request, or today's limit if no request is set, as Kubernetes does. For CPU the order
+// is reversed if the new request has to equal the new limit: it returns today's limit, or the request if no limit is
+// set.
 func (c container) todaysRequest() int64 {
 	request := c.goal.Before.Request(c.Limit)
 	limit := c.goal.Before.Limit(c.Limit)

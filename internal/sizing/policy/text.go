@@ -15,10 +15,11 @@ func AmountText(r trial.Resource, amount float64) string {
 	return r.Text(int64(max(math.Round(amount/unit), 1) * unit))
 }
 
-// text returns AmountText for the container's resource.
+// text formats an amount of the container's resource in whole millicores or Mi, such as "250m" or "64Mi".
 func (c container) text(amount float64) string { return AmountText(c.Resource, amount) }
 
-// Since returns the end of a sentence about a past event, such as " 3 days ago". It returns "" for less than two days.
+// Since returns words such as " 3 days ago", to append to a sentence about a past event. It returns "" if the event is
+// less than two days old.
 func Since(ago time.Duration) string {
 	if ago >= 48*time.Hour {
 		return " " + units.Ago(ago)
@@ -26,7 +27,7 @@ func Since(ago time.Duration) string {
 	return ""
 }
 
-// inTrial returns the words that name the trial of a figure.
+// inTrial returns words such as "in trial 3", which name the load test that has measured f.
 func inTrial(f Figure) string { return fmt.Sprintf("in trial %d", f.Trial) }
 
 // plus returns the words for a headroom, such as ", plus 20%". It returns "" for no headroom.
@@ -50,7 +51,8 @@ func (c container) needText() string {
 	return amount + " is a guess from its usage"
 }
 
-// marginsText returns the words for all that is added to the tested need: headroom, program files and workers' copies.
+// marginsText returns words such as ", plus 20%, and 25Mi for program files", which list the margins that are added to
+// a measured amount: headroom, program files, and the memory that forked workers will copy.
 func (c container) marginsText() string { return c.headroomAndFilesText() + c.workersText() }
 
 // headroomAndFilesText returns words such as ", plus 20%, and 25Mi for program files".

@@ -7,8 +7,8 @@ import (
 
 // This file tells a search and a scan whether more evidence could change a value.
 
-// WorthATrial reports whether another trial could lower the limit by more than noise, if the trial brought the
-// hoped-for evidence.
+// WorthATrial reports whether another load test is worth running. That is so if the limit that follows from the present
+// evidence, now, is over 10% higher than the limit that would follow from hoped, the evidence after a successful test.
 func WorthATrial(g trial.Goal, now, hoped Evidence) bool {
 	return float64(SizeForTrials(g, now).Limit.Amount) > Noise*float64(SizeForTrials(g, hoped).Limit.Amount)
 }
@@ -20,8 +20,9 @@ func Outgrew(g trial.Goal, r trial.Resource, sizedFor, now float64) bool {
 	return now*(1+headroom/2) > sizedFor*(1+headroom)
 }
 
-// ExceedsRequest reports whether a warm container uses more cores than its CPU request was sized for, by more than the
-// headroom of a limit.
+// ExceedsRequest reports whether cores, the CPU usage of a warmed-up container, is clearly too high for its CPU
+// request. The usage may exceed the amount that the request was sized for by the headroom of a CPU limit. It returns
+// false if no request is set.
 func ExceedsRequest(g trial.Goal, request scenarios.MilliCPU, cores float64) bool {
 	tolerance := max((1+g.Tuning.Headroom.CPU)/(1+requestHeadroom(g)), 1)
 	return request > 0 && cores > request.Cores()*tolerance
@@ -49,8 +50,9 @@ func ProductionShowsLevel(e Evidence, tested float64) bool {
 	return tested > 0 && tested <= ClearlyMore*float64(e.Production.Usage.Amount)
 }
 
-// HopedRequest returns the least memory request that a test could give by lowering the limit of an untested container.
-// It returns 0 if a lower limit would not lower the request.
+// HopedRequest estimates the lowest memory request that a load test could lead to by lowering the memory limit of a
+// container that has not been tested. It returns 0 if a lower limit would not lower the request, or if another
+// controller, such as a VPA, sets the request.
 func HopedRequest(g trial.Goal, e Evidence) int64 {
 	g.Tuning.MemoryLimit = scenarios.LowestLimit
 	c := newContainer(g, e)
