@@ -109,8 +109,8 @@ func (c container) roomAboveHPAAim() need {
 }
 
 // afterKill returns a minimum for the memory limit after an OOM kill in production: twice the limit at which the Pod
-// was killed, and at least 100Mi more than that limit. It returns the zero value if there was no kill, or if the limit
-// has since been raised, but not beyond that minimum or possibly by resizing the Pod.
+// was killed, and at least 100Mi more than that limit. It returns the zero value if there was no kill, or if the user
+// has already answered the kill by raising the limit.
 func (c container) afterKill() need {
 	killedAt := c.Production.Killed.Amount
 	step := max(killedAt, leastKillStep)

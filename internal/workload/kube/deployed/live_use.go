@@ -185,7 +185,8 @@ func (r *Reader) Configured(ctx context.Context) []trial.LiveUse {
 	return r.configuredBy(r.SettingSources(ctx, false))
 }
 
-// configuredBy returns the same as Configured, but reads ConfigMaps from the given sources.
+// configuredBy returns the sizes of the caches and tmpfs volumes that the Pod's settings configure. It reads ConfigMaps
+// from the given sources.
 func (r *Reader) configuredBy(sources SettingSources) (all []trial.LiveUse) {
 	spec := r.Template().Spec
 	for _, c := range sources.Resolve(spec).longRunning() {
