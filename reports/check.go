@@ -43,7 +43,7 @@ func addCheck(d *document.Document, r Run) {
 		case f.Error:
 			d.Warnings = append(d.Warnings, document.Warning{Level: document.Error, Text: f.Text})
 		case f.Rule == baseline.Growth:
-			d.Warn(f.Text + "; look for a leak")
+			d.Warn(f.Text + "; look for a leak, or for a heap or a cache that is still filling")
 		default:
 			spare = append(spare, f.Text)
 		}

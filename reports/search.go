@@ -80,9 +80,10 @@ func whyFound(r Run) string {
 // slowGrowth has a sentence for each container whose memory still rose at the end of the last soak that waited for it.
 func slowGrowth(r Run) (all []string) {
 	soak, _ := lastOf(r.Trials, func(t trial.Trial) bool { return passed(t) && t.Step.Settle != nil && t.Step.PlateauIn == 0 })
+	result, _ := r.ended()
 	for _, g := range soak.Verdict.Growth {
 		if g.Trend == trial.Slow && trialsTone(r) == document.Good {
-			all = append(all, Clean("At the end of the soak, "+g.Why+"."))
+			all = append(all, Clean("At the end of the soak, "+g.WhyUnder(soak.Step.Settings, result.Settings)+"."))
 		}
 	}
 	return all

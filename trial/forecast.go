@@ -2,6 +2,7 @@ package trial
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/lists"
@@ -18,6 +19,23 @@ const forecastHorizon = 24 * time.Hour
 func (m memoryTrend) deservesForecast(goal Goal, o Observation, i int) bool {
 	refuted := goal.Release == nil && m.refutedByLivePods(o, o.Containers[i])
 	return m.keepsRising() && !refuted
+}
+
+// WhyUnder returns g.Why with its forecast moved from the memory limit of the soak to the recommended one. A soak may
+// have had a generous limit, which says nothing about when the user's Pod would be killed.
+func (g Growth) WhyUnder(soaked, recommended Settings) string {
+	memory := Limit{g.Container, Memory}
+	from := soaked.Limit(memory)
+	to := recommended.Limit(memory)
+	growth, _, isForecast := strings.Cut(g.Why, reachesLimit)
+	if !isForecast || from == to || g.TimeToLimit == nil || g.PerHour == nil {
+		return g.Why
+	}
+	if to == 0 {
+		return growth
+	}
+	sooner := time.Duration(float64(from-to) / *g.PerHour * float64(time.Hour))
+	return growth + reachesLimit + Memory.Text(to) + inMinutes(*g.TimeToLimit-sooner)
 }
 
 // keepsRising reports whether memory still rose at the end of the course, and fast enough to matter.

@@ -111,3 +111,23 @@ func TestAMillisecondMoreIsNoLeak(t *testing.T) {
 		}
 	}
 }
+
+func TestAForecastNamesTheRecommendedLimit(t *testing.T) {
+	limitOf := func(mib scenarios.Bytes) Settings {
+		return Settings{{Container: "app", Resources: scenarios.Resources{MemoryLimit: mib * scenarios.MiB}}}
+	}
+	const growth = "the memory of app grows by 200Mi an hour"
+	g := Growth{
+		Container: "app", PerHour: new(float64(200 * scenarios.MiB)), TimeToLimit: new(15 * time.Hour),
+		Why: growth + ", and would reach a limit of 4000Mi in 15 h",
+	}
+	for recommended, want := range map[scenarios.Bytes]string{
+		4000: g.Why,
+		1500: growth + ", and would reach a limit of 1500Mi in 2 h 30 min",
+		0:    growth,
+	} {
+		if got := g.WhyUnder(limitOf(4000), limitOf(recommended)); got != want {
+			t.Errorf("at %dMi: %q, want %q", recommended, got, want)
+		}
+	}
+}

@@ -1,7 +1,6 @@
 package trial
 
 import (
-	"fmt"
 	"math"
 	"slices"
 	"time"
@@ -201,13 +200,21 @@ func (u Unsettled) String() string {
 	}
 	text := name + grows + g.amount(u.PerHour) + " an hour"
 	if left, reaches := u.TimeToLimit(); reaches {
-		end := "reach a limit of " + Memory.Text(int64(u.Limit))
+		end := reachesLimit + Memory.Text(int64(u.Limit))
 		if u.LiveData {
-			end = "outgrow its heap"
+			end = ", and would outgrow its heap"
 		}
-		text += fmt.Sprintf(", and would %s in %s", end, units.Time(max(left.Round(time.Minute), time.Minute)))
+		text += end + inMinutes(left)
 	}
 	return text
+}
+
+// reachesLimit begins the clause that forecasts when memory reaches its limit.
+const reachesLimit = ", and would reach a limit of "
+
+// inMinutes returns the end of a forecast, such as " in 2 h 05 min".
+func inMinutes(left time.Duration) string {
+	return " in " + units.Time(max(left.Round(time.Minute), time.Minute))
 }
 
 func (u Unsettled) name() string {
