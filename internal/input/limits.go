@@ -2,7 +2,7 @@ package input
 
 import "fmt"
 
-// Limits of size, in bytes after unpacking. docs/files.md lists them for users.
+// Limits of size, in bytes after unpacking. docs/reference.md lists them for users.
 const (
 	MaxScenarioFile = 1 << 20
 	MaxDataFile     = 256 << 20 // also a body that a scenario file names

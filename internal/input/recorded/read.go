@@ -20,7 +20,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/input"
 )
 
-// Limits of size; docs/files.md lists them for users.
+// Limits of size; docs/reference.md lists them for users.
 const (
 	maxLine   = 1 << 20
 	maxTarget = 16 << 10

@@ -23,7 +23,7 @@ type Table struct {
 	workload string
 }
 
-// maxCSV holds a year in steps of 15 s; docs/files.md lists it for users.
+// maxCSV holds a year in steps of 15 s; docs/reference.md lists it for users.
 const maxCSV = 64 << 20
 
 func (t Table) validate() error {

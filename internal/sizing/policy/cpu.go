@@ -16,7 +16,7 @@ const (
 	mostBurstRoom = 2
 	// leastCPURequest is the lowest request that follows usage, in millicores.
 	leastCPURequest = 10
-	// A CPU request below smallRequest is rounded to smallSteps. Steps of 10m would double a request of 9m.
+	// A CPU request below smallRequest millicores is rounded to a multiple of smallSteps millicores.
 	smallRequest = 100
 	smallSteps   = 5
 )

@@ -7,7 +7,7 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// MuchThrottled is the share of its periods from which a container may have used less CPU than it wanted.
+// MuchThrottled is the share of throttled periods from which a container's CPU usage may understate its need.
 const MuchThrottled = 0.1
 
 // Gaps are what the readings of production leave open about one resource of a container. Without evidence, nothing is

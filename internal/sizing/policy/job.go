@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// idleRun is the difference between two runs of a Job that their starts explain.
+	// idleRun is how much two runs of a Job may differ in length just because of their start-up.
 	idleRun = 5 * time.Second
 	// otherWorkBy is how many times as long a real run takes if the copy of the Job did other work.
 	otherWorkBy = 3

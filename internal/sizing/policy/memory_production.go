@@ -17,8 +17,8 @@ const (
 	betweenSamples = 0.3
 	// nearlyFullShare is the share of a memory limit from which the next growth may be a kill.
 	nearlyFullShare = 0.9
-	// limitOverAim leaves an HPA room to act: its tolerance of 10%, and the last 15% of a limit, which a service can't
-	// use well.
+	// limitOverAim is the least ratio of a memory limit to the usage at which an HPA on memory acts. It allows for the
+	// HPA's tolerance of 10%, and for the last 15% of a limit, which a service can't use well.
 	limitOverAim = 1.1 * 1.15
 )
 

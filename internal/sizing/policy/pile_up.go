@@ -13,14 +13,15 @@ import (
 // constant.
 
 const (
-	// realStall is how many times more a real stall takes than the measured line, in which requests overlap briefly.
+	// realStall multiplies the measured memory of waiting requests, because they overlap only briefly in a test.
 	realStall = 1.5
-	// leastPerRequest is a connection with its buffers and its stack. A few connections hide in the spare memory of
-	// any runtime, so the line can't show that amount.
+	// leastPerRequest is the least number of bytes that a waiting request counts, for its connection and its stack.
+	// A test can't measure so little, because a few connections fit into the spare memory of any runtime.
 	leastPerRequest = 96 * 1024
-	// levelsOffBy is how many times flatter than the whole line its last step is if the line levels off.
+	// levelsOffBy says when memory has stopped growing with more requests: the last requests of the test have added so
+	// many times less than the average request.
 	levelsOffBy = 4
-	// onePiece is how much memory a runtime may take from the kernel at once. A smaller step is no bend in the line.
+	// onePiece is how much memory a runtime may take from the kernel at once. Smaller growth may be chance.
 	onePiece = 4 * scenarios.MiB
 	// wideMargin is the least room for a stall that was not measured, in a Pod that has to get its first limit.
 	wideMargin = float64(256 * scenarios.MiB)

@@ -2,7 +2,7 @@ package policy
 
 import "time"
 
-// These factors say when two figures differ. Every comparison of measurements with one another uses one of them.
+// Two factors say whether measurements differ.
 const (
 	// Noise is the factor by which two measurements of the same thing may differ.
 	Noise = 1.1
@@ -11,8 +11,8 @@ const (
 )
 
 const (
-	// EnoughPast is long enough to hold a nightly task and a daily peak. A younger workload has no past.
+	// EnoughPast is how long a history must be to include a nightly task and a daily peak.
 	EnoughPast = 24 * time.Hour
-	// WholeWeek is long enough to hold a weekly peak. It allows for the hours that the first and the last step lack.
+	// WholeWeek is how long a history must be to include a weekly peak. A few hours may be missing at its ends.
 	WholeWeek = 7*24*time.Hour - 3*time.Hour
 )
