@@ -230,7 +230,7 @@ func trafficFields(d *draft) []field {
 		{key: "queue", value: optional(&t.Queue, func(q *Queue) value { return queueValue(q, messages) }),
 			doc: "Sends messages to a [worker](workers.md), in place of requests."},
 		{key: "login", value: optional(&t.Login, loginValue),
-			doc: "An unmeasured [log-in request](load.md#log-ins-and-unique-values) that gets a token or a session for the other requests."},
+			doc: "An unmeasured [log-in request](log-in.md) that gets a token or a session for the other requests."},
 		{key: "users", value: optional(&t.Users, usersValue),
 			doc: "[Simulated users](load.md#sessions-and-cookies) that keep cookies. Not available with gRPC or `traffic.command`."},
 		{key: "setup", value: list(&t.Setup, 1, aroundValue), doc: "Unmeasured requests, sent once and in order before each load test, for example to create test data."},

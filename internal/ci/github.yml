@@ -1,5 +1,5 @@
 # Load-tests this service in every pull request, at the requests and limits in scenarios.yaml, and says in one comment what
-# changed. Written by "plimsoll init --ci github"; see Plimsoll's docs/ci.md
+# changed. Written by "plimsoll init --ci github"; see Plimsoll's docs/ci-runner.md
 name: limits
 on:
   pull_request:

@@ -1,5 +1,5 @@
 # Load-tests this service in every merge request, at the requests and limits in scenarios.yaml, and says in one note what
-# changed. Written by "plimsoll init --ci gitlab"; see Plimsoll's docs/ci.md
+# changed. Written by "plimsoll init --ci gitlab"; see Plimsoll's docs/ci-runner.md
 #
 # The runner must let the job write cgroups: in its config.toml, privileged = true for the Docker executor.
 # For the note and the baseline, add the CI/CD variable GITLAB_TOKEN, a project access token with the scope api. Set its environment scope
