@@ -119,6 +119,15 @@ func (p *proof) succeed(dir string, args ...string) result {
 func (n newService) prove(p *proof) {
 	p.emptyNamespace()
 	p.loadProgram()
+	if n.result(p.t, n.step("tune")) == nil {
+		n.tuneAndWriteBack(p)
+	}
+	p.shell(n.folder(n.step("tune")), n.layout.deploy)
+	n.visit = newServiceVisit
+	n.carry(p, n.step("visitors"), n.result(p.t, n.step("tune")).Result.Settings)
+}
+
+func (n newService) tuneAndWriteBack(p *proof) {
 	dir := p.begin(n.step("tune"))
 	p.writeRepository(dir, n.layout, n.manifests(p, n.today(), n.env))
 	args := p.asDeveloper("tune", n.layout.folder, "--path", n.path,
@@ -126,10 +135,8 @@ func (n newService) prove(p *proof) {
 	var tuned result
 	inLane(func() { tuned = p.succeed(dir, args...) })
 	must(p.t, tuned.readReport(dir))
+	p.shell(dir, p.program+" apply --to "+n.layout.folder)
 	tuned.save(p.t, dir)
-	p.shell(dir, p.program+" apply --to "+n.layout.folder+" && "+n.layout.deploy)
-	n.visit = newServiceVisit
-	n.carry(p, n.step("visitors"), tuned.Result.Settings)
 }
 
 // releaseSets are the values with which a harmful release meets its visitors.
@@ -151,7 +158,7 @@ func (r pullRequest) prove(t *testing.T, start starter) {
 	}
 	var due []valueSet
 	for _, set := range releaseSets {
-		if next.result(t, next.step(set.name)) == nil {
+		if chosen(*steps, set.name) && next.result(t, next.step(set.name)) == nil {
 			due = append(due, set)
 		}
 	}
