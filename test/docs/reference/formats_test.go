@@ -1,0 +1,60 @@
+package reference
+
+import (
+	"fmt"
+	"go/constant"
+	"strings"
+)
+
+const formatsHead = `
+## Formats
+
+Plimsoll writes these versions, and [still reads the earlier ones](upgrade.md#what-is-promised).
+
+|Stored data|Version|
+|---|---|
+`
+
+const formatsEnd = "\nThis data has no version:\n\n" +
+	"- the annotations `plimsoll.dev/skip` and `plimsoll.dev/min-requests`\n" +
+	"- the JSON of `load`, `preflight` and `compare`, the CSV of `scan` and of fleets, and the file of `--hdr-log`\n" +
+	"- `plimsoll/settings.yaml` and `plimsoll/images/VERSION` in your configuration directory\n" +
+	"- `plimsoll/linux` in your cache directory\n" +
+	"- the labels and annotations `plimsoll.dev/…` on the temporary objects of a test\n" +
+	"- the label `plimsoll.dev/engine-run` and the image `localhost/plimsoll-run`, " +
+	"by which `restore` finds leftovers in Docker or Podman\n" +
+	"- the argument and the annotations of the operator's Jobs\n" +
+	"- the hidden marker in comments on pull requests\n"
+
+// formats has a row for each stored format with a version. The key is empty if the constant includes it.
+var formats = []struct{ what, key, folder, name string }{
+	{"Scenario files, also those in `plimsoll-learned/`", "version: ", "scenarios", "newDraft.Version"},
+	{"Run logs: run.plimsoll and before.plimsoll", "format_version: ", "internal/store/runlog", "formatVersion"},
+	{"report.json, also as baseline.json on the branch `plimsoll-baseline`, and gzipped in the operator's ConfigMaps",
+		"schema_version: ", "reports", "SchemaVersion"},
+	{"replay.json", "schema_version: ", "reports", "replayVersion"},
+	{"The JSON of `compat`", "schema_version: ", "reports", "FindingsVersion"},
+	{"The JSON of `verify`", "schema_version: ", "internal/production", "schemaVersion"},
+	{"fleet.json", "fleet_format: ", "reports", "fleetFormat"},
+	{"scan.json, and the JSON of `scan`", "scan_format: ", "reports", "scanFormat"},
+	{"The rules behind a scan.json; `apply` warns of older ones", "rules_version: ",
+		"internal/sizing/ranking", "CurrentRules"},
+	{"The annotation `plimsoll.dev/record`, which `restore` reads", "version: ",
+		"internal/workload/kube", "recordVersion"},
+	{"The annotation `plimsoll.dev/confirmed`", "format: ", "internal/owners", "confirmedFormat"},
+	{"`.plimsoll-confirmed`, which may also lack that line", "", "internal/apply/gitops", "confirmedFormat"},
+	{"The trailers `Plimsoll-Place`, `Plimsoll-Tree`, `Plimsoll-Patch`, `Plimsoll-Workload` and `Plimsoll-Value` " +
+		"in the commits of `apply`", "", "internal/apply/gitops", "rootsTrailer"},
+	{"LoadTest and LoadTestRun", "", "internal/operator/api", "Version.Version"},
+}
+
+// formatsSection returns the table of the stored formats and their versions.
+func formatsSection(s *source) string {
+	var b strings.Builder
+	b.WriteString(formatsHead)
+	for _, format := range formats {
+		version := fmt.Sprint(constant.Val(s.value(format.folder, format.name)))
+		fmt.Fprintf(&b, "|%s|`%s%s`|\n", format.what, format.key, strings.TrimSpace(version))
+	}
+	return b.String() + formatsEnd
+}

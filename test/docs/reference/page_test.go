@@ -1,0 +1,23 @@
+package reference
+
+import (
+	"path/filepath"
+	"testing"
+
+	"github.com/plimsoll/plimsoll/test/support/golden"
+)
+
+// root is the top of the repository, seen from the folder of this test.
+const root = "../../.."
+
+const pageHead = `# Thresholds, limits, formats and roles
+
+<!-- Written by test/docs/reference. Change the constants, their comments or the roles, and run: make golden -->
+`
+
+// TestReference fails if docs/reference.md differs from what the source says.
+func TestReference(t *testing.T) {
+	s := &source{t: t, packages: map[string]map[string]definition{}}
+	page := pageHead + thresholdsSection(s) + limitsSection(s) + formatsSection(s) + rolesSection(t)
+	golden.Check(t, filepath.Join(root, "docs", "reference.md"), page)
+}
