@@ -1,5 +1,5 @@
 #!/bin/bash
-# Types the tutorial's check and a tune, as somebody who has the built-in role "edit" in one namespace and nothing else.
+# Types a check and a tune, as somebody who has the built-in role "edit" in one namespace and nothing else.
 # After each step every object of the namespace has to be what it was: the same Pods, not restarted; no object changed, none
 # left behind.
 #
@@ -18,10 +18,9 @@ mkdir -p "$WORK"
 cd "$WORK"
 PATH=$(dirname "${PLIMSOLL_BIN:-$root/bin/plimsoll}"):$PATH
 
-# commands are those that begin like $1, of the tutorial's check and a tune with its flags. They ask first.
+# commands prints the check and the tune, as far as they begin like $1. Both ask before they start.
 commands() {
-  sed -n -e 's/ --yes//' -e 's/^    \(plimsoll check .*--rate.*\)/\1/p' "$root/docs/tutorial-cluster.md" |
-    sed 'p; s/ check / tune /' | grep "^$1"
+  printf 'plimsoll %s deploy/web -n shop --path /work --rate 100/s\n' check tune | grep "^$1"
 }
 
 # objects of the namespace: a change of what the user wrote counts up the generation; objects without one have no status, so
