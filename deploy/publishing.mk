@@ -4,7 +4,7 @@
 # A tag may not hold the + that a version of a changed module has.
 IMAGE ?= ghcr.io/plimsoll/plimsoll:$(subst +,-,$(VERSION))
 
-.PHONY: publishing screenshots tutorial site image image-push release-tools release-dry-run release
+.PHONY: publishing screenshots recipes site image image-push release-tools release-dry-run release
 
 publishing: ## More: list the targets that make the manual, the image and a release
 	@$(call list,Publishing,Publishing)
@@ -18,11 +18,10 @@ screenshots: build ## Publishing: photograph a failed trial of the demo; needs C
 	cp "$$report/trial.png" docs/images
 
 # The reader's folder is kept in .cache/tutorial.
-tutorial: build ## Publishing: follow the cluster tutorial, and write its outputs into it; needs PLIMSOLL_CLUSTER
+recipes: build ## Publishing: follow the recipes and the cluster tutorial, or ONLY=launch, and record their outputs
 	@test/need.sh prometheus prometheus && test/need.sh script bsdutils
-	rm -rf .cache/tutorial && mkdir -p .cache
-	PLIMSOLL_BIN='$(CURDIR)/bin/plimsoll' $(GO) test -count=1 -v -timeout 1h -run TestTutorialInACluster ./test/docs \
-	  -args -tutorial='$(CURDIR)/.cache/tutorial'
+	PLIMSOLL_BIN='$(CURDIR)/bin/plimsoll' $(GO) test -count=1 -v -timeout 4h -run 'TestRecipes/$(ONLY)' ./test/docs \
+	  -args -recipes='$(CURDIR)/.cache/recipes'
 
 site: ## Publishing: build the manual as a site in dist/site; needs MkDocs
 	@test/need.sh mkdocs mkdocs-material

@@ -136,6 +136,8 @@ type reader struct {
 	dir   string
 	env   []string
 	model []byte
+	// tools is the first folder of the PATH.
+	tools string
 	// cluster is true if there is one, with the deployment web in the namespace shop.
 	cluster bool
 	used    []bool
@@ -147,6 +149,7 @@ func newReader(t *testing.T, cluster *kube.Cluster) *reader {
 	t.Helper()
 	r := &reader{used: make([]bool, len(left)), cluster: cluster != nil, sent: map[string]bool{}}
 	tools := t.TempDir()
+	r.tools = tools
 	program := built.Program(t, "cmd/plimsoll")
 	if err := os.Symlink(program, filepath.Join(tools, "plimsoll")); err != nil {
 		t.Fatal(err)
@@ -408,7 +411,7 @@ func TestEveryCommandRuns(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if len(blocks(string(text))) == 0 || name == clusterTutorial { // that has its own test
+		if len(blocks(string(text))) == 0 || isRecipe(name) {
 			continue
 		}
 		t.Run(filepath.Base(name), func(t *testing.T) {

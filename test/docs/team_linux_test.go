@@ -66,8 +66,8 @@ func newTeam(t *testing.T) *team {
 	history := m.recordHistory()
 	kubeconfig := m.cluster.Aged(t, historyLength)
 	m.run("kubectl config rename-context aged staging --kubeconfig " + kubeconfig)
-	m.env = append(m.env, "KUBECONFIG="+kubeconfig, "PROMETHEUS="+history, "REGISTRY="+m.serveRegistry(),
-		"NAMESPACE=apps", "WORKLOAD=deploy/wordpress", "PEAK=3/s", "SOURCE=https://git.example.com/plimsoll")
+	m.env = append(m.env, "KUBECONFIG="+kubeconfig, "PROMETHEUS="+history, "REGISTRY="+serveRegistry(t, m.cluster),
+		"NAMESPACE=apps", "WORKLOAD=deploy/wordpress", "PEAK=3/s")
 	return m
 }
 
@@ -136,14 +136,14 @@ func (m *team) recordHistory() string {
 	return history
 }
 
-// serveRegistry has one address on the node and on this machine.
-func (m *team) serveRegistry() string {
-	onNode := m.cluster.ListenOnNode(m.t)
+// serveRegistry starts a registry, and returns the address that it has both on the node and on this machine.
+func serveRegistry(t *testing.T, cluster *kube.Cluster) string {
+	onNode := cluster.ListenOnNode(t)
 	here, err := net.Listen("tcp", onNode.Addr().String())
-	must(m.t, err)
+	must(t, err)
 	images := registry.New(registry.Logger(log.New(io.Discard, "", 0)))
 	server := &http.Server{Handler: images, ReadHeaderTimeout: time.Minute}
-	m.t.Cleanup(func() { _ = server.Close() })
+	t.Cleanup(func() { _ = server.Close() })
 	for _, listener := range []net.Listener{onNode, here} {
 		go func() { _ = server.Serve(listener) }() // until it is closed
 	}

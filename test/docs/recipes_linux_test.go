@@ -1,0 +1,181 @@
+package docs
+
+import (
+	"errors"
+	"flag"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/forge"
+)
+
+var recipeFolder = flag.String("recipes", "", "follow the recipes and the cluster tutorial in this folder")
+
+// recipes has a function for each page whose outputs are recorded on a cluster. The function sets up what the page
+// assumes, and follows the page. why.md has none, because it goes on from the result of new-service.md.
+var recipes = map[string]func(t *testing.T, r *reader, page string){
+	"new-service.md":      followNewService,
+	"releases.md":         followNextRelease,
+	"launch.md":           followLaunch,
+	"ci.md":               followPipeline,
+	"log-in.md":           followLogIn,
+	"weekly.md":           followWeekly,
+	"tutorial-cluster.md": followTutorial,
+}
+
+const manual = "../../docs"
+
+// isRecipe reports whether TestRecipes follows the page.
+func isRecipe(page string) bool {
+	name := filepath.Base(page)
+	return filepath.Dir(page) == manual && (recipes[name] != nil || name == "why.md")
+}
+
+// TestRecipes types each command of the recipes as it stands, and writes the outputs into the pages.
+func TestRecipes(t *testing.T) {
+	if *recipeFolder == "" {
+		t.Skip("it takes over an hour: make recipes")
+	}
+	for _, name := range slices.Sorted(maps.Keys(recipes)) {
+		t.Run(name, func(t *testing.T) {
+			r := newReader(t, nil)
+			r.dir = filepath.Join(*recipeFolder, strings.TrimSuffix(name, ".md"))
+			must(t, os.RemoveAll(r.dir))
+			must(t, os.MkdirAll(r.dir, 0o755))
+			r.mustType(t, "git config --global user.name a && git config --global user.email a@example.com", nil, 0)
+			recipes[name](t, r, filepath.Join(manual, name))
+		})
+	}
+}
+
+// The recipes take too long for every change, so this test at least finds a command or a flag that is gone.
+func TestFlagsOfRecipesExist(t *testing.T) {
+	r := newReader(t, nil)
+	r.dir = t.TempDir()
+	pages, err := filepath.Glob(manual + "/*.md")
+	must(t, err)
+	for _, page := range slices.DeleteFunc(pages, func(page string) bool { return !isRecipe(page) }) {
+		text, err := os.ReadFile(page)
+		must(t, err)
+		found := 0
+		for _, b := range blocks(string(text)) {
+			for _, line := range b.commands {
+				arguments, isOurs := strings.CutPrefix(line, "plimsoll ")
+				if !isOurs {
+					continue
+				}
+				found++
+				command, flags, _ := strings.Cut(arguments, " ")
+				if code, printed := r.sh(t, "plimsoll "+command+" --help "+flags); code != 0 {
+					t.Errorf("%s: %s: exit code %d\n%s", page, line, code, printed)
+				}
+			}
+		}
+		if found == 0 {
+			t.Errorf("%s has no command of plimsoll", page)
+		}
+	}
+}
+
+// succeeding returns a typist for pages on which each command ends with exit code 0.
+func (r *reader) succeeding(t *testing.T, env []string) typist {
+	return func(line string) string { return r.mustType(t, line, env, 0) }
+}
+
+func followNewService(t *testing.T, r *reader, page string) {
+	s := newShop(t, r, demoManifests(""))
+	r.record(t, page, r.succeeding(t, s.env))
+	r.record(t, filepath.Join(manual, "why.md"), r.succeeding(t, s.env))
+}
+
+func followNextRelease(t *testing.T, r *reader, page string) {
+	s := newShop(t, r, demoManifests(shopValues))
+	s.deploy()
+	r.record(t, page, func(line string) string {
+		if strings.HasPrefix(line, "plimsoll check") {
+			return r.mustType(t, line, s.env, 1) // the release does not fit
+		}
+		return r.mustType(t, line, s.env, 0)
+	})
+}
+
+func followLaunch(t *testing.T, r *reader, page string) {
+	s := newShop(t, r, demoManifests(shopValues))
+	s.deploy()
+	r.record(t, page, r.succeeding(t, s.env))
+}
+
+func followLogIn(t *testing.T, r *reader, page string) {
+	s := newShop(t, r, manifestsOf(logInImage, shopValues))
+	s.deploy()
+	r.record(t, page, r.succeeding(t, s.env))
+}
+
+// followPipeline also runs the generated job for a pull request that does not fit. The page shows that job's diff.
+func followPipeline(t *testing.T, r *reader, page string) {
+	s := newShop(t, r, demoManifests(shopValues))
+	s.deploy()
+	r.record(t, page, func(line string) string {
+		output := r.mustType(t, line, s.env, 0)
+		if !strings.HasPrefix(line, "plimsoll init --ci") {
+			return output
+		}
+		pipeline, err := os.ReadFile(filepath.Join(r.dir, ".github/workflows/limits.yml"))
+		must(t, err)
+		runner := forge.Runner{
+			Checkout: r.dir, Program: built.Program(t, "cmd/plimsoll"), Kubeconfig: s.kubeconfig, Commit: nextVersion,
+		}
+		printed, err := runner.Command(t, pipeline).CombinedOutput()
+		t.Logf("%s", printed)
+		if exit, ok := errors.AsType[*exec.ExitError](err); !ok || exit.ExitCode() != 1 {
+			t.Fatalf("the job should be red with exit code 1: %v", err)
+		}
+		diff, err := os.ReadFile(filepath.Join(r.dir, "plimsoll-report/values.diff"))
+		must(t, err)
+		return string(diff)
+	})
+}
+
+// followWeekly also runs the generated pipeline with the page's kubeconfig, which has to open a pull request.
+func followWeekly(t *testing.T, r *reader, page string) {
+	team := newTeam(t)
+	team.run(`ln -s "$(command -v kubectl)" ` + r.tools)
+	t.Cleanup(func() {
+		team.cluster.Kubectl(t, "-n", "apps", "delete", "--ignore-not-found", "serviceaccount,rolebinding", "plimsoll")
+	})
+	source := filepath.Join(t.TempDir(), "plimsoll.tar.gz")
+	team.run("tar -I 'gzip -1' -chf " + source + " -C " + filepath.Dir(built.Program(t, "cmd/plimsoll")) + " plimsoll")
+	env := append(team.env, "KUBECONFIG="+team.cluster.Kubeconfig, "SOURCE="+source, "PLIMSOLL="+repository(t))
+	r.mustType(t, `git clone -q "$MANIFESTS" .`, env, 0)
+	r.record(t, page, r.succeeding(t, env))
+
+	pipeline, err := os.ReadFile(filepath.Join(r.dir, ".github/workflows/sizes.yml"))
+	must(t, err)
+	secret, err := os.ReadFile(filepath.Join(r.dir, "weekly.kubeconfig"))
+	must(t, err)
+	code, printed := team.forge.RunWeekly(t, pipeline, string(secret))
+	t.Log(printed)
+	if pulls := team.forge.Pulls(); code != 0 || len(pulls) != 1 {
+		t.Errorf("the pipeline ended with exit code %d and %d pull requests, want 0 and 1", code, len(pulls))
+	}
+}
+
+func followTutorial(t *testing.T, r *reader, page string) {
+	team := newTeam(t)
+	r.record(t, page, func(line string) string {
+		if strings.HasPrefix(line, "plimsoll verify") {
+			return r.mustType(t, line, team.env, 3) // it is too early for a verdict
+		}
+		output := r.mustType(t, line, team.env, 0)
+		if strings.Contains(line, "--pull-request") {
+			team.merge()
+		}
+		return output
+	})
+}
