@@ -99,10 +99,6 @@ func (l *launch) share(s *subject) {
 	s.file = s.file.WithPeak(l.Rate / float64(l.Pods))
 }
 
-// launchHeadroom replaces the default headroom for CPU. A trial imitates a full node with a CPU limit, but beside busy
-// neighbours a Pod also waits for its turn on a core. docs/internals/full-node.md has the measurement.
-const launchHeadroom = 0.5
-
 // planLaunch prepares the search if the subject has the load of a launch. All Pods are then busy at once, so their
 // node has no CPU to spare, and the CPU request has to be tested.
 func (c TuneConfig) planLaunch(s *subject) {
@@ -112,9 +108,6 @@ func (c TuneConfig) planLaunch(s *subject) {
 	}
 	for _, t := range s.tunings() {
 		t.CPURequest = scenarios.FullNode
-		if c.CPURequest != scenarios.WarmUsage && t.Headroom.CPU == scenarios.DefaultHeadroom().CPU {
-			t.Headroom.CPU = launchHeadroom
-		}
 	}
 	if !c.kindOf(s.file.Workload).onePod || s.application != nil {
 		s.launch = nil // the workload gets the whole load, with the replicas that it has
