@@ -17,7 +17,7 @@ screenshots: build ## Publishing: photograph a failed trial of the demo; needs C
 	REPORT_PAGE="$$report/latest/report.html" REPORT_SCREENSHOTS="$$report" $(GO) test -count=1 -run TestScreenshots ./reports; \
 	cp "$$report/trial.png" docs/images
 
-# The reader's folder is kept in .cache/tutorial.
+# It needs PLIMSOLL_CLUSTER. The readers' folders are kept in .cache/recipes.
 recipes: build ## Publishing: follow the recipes and the cluster tutorial, or ONLY=launch, and record their outputs
 	@test/need.sh prometheus prometheus && test/need.sh script bsdutils
 	PLIMSOLL_BIN='$(CURDIR)/bin/plimsoll' $(GO) test -count=1 -v -timeout 4h -run 'TestRecipes/$(ONLY)' ./test/docs \

@@ -17,6 +17,7 @@ const (
 	// leastCPURequest is the lowest request that follows usage, in millicores.
 	leastCPURequest = 10
 	// A CPU request below smallRequest millicores is rounded to a multiple of smallSteps millicores.
+	// Larger steps would raise a small request by too great a share.
 	smallRequest = 100
 	smallSteps   = 5
 )

@@ -127,6 +127,7 @@ func (n newService) prove(p *proof) {
 	n.carry(p, n.step("visitors"), n.result(p.t, n.step("tune")).Result.Settings)
 }
 
+// tuneAndWriteBack tunes the service from its manifests, and writes the confirmed values into those manifests.
 func (n newService) tuneAndWriteBack(p *proof) {
 	dir := p.begin(n.step("tune"))
 	p.writeRepository(dir, n.layout, n.manifests(p, n.today(), n.env))
