@@ -107,6 +107,7 @@ func followNextRelease(t *testing.T, r *reader, page string) {
 
 func followLaunch(t *testing.T, r *reader, page string) {
 	s := newShop(t, r, demoManifests(shopValues))
+	s.cluster.Kubectl(t, "-n", s.namespace, "create", "quota", "team", "--hard=requests.cpu=2,requests.memory=4Gi")
 	s.deploy()
 	r.record(t, page, r.succeeding(t, s.env))
 }
