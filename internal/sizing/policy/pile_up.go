@@ -3,6 +3,7 @@ package policy
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -41,6 +42,21 @@ type PileUp struct {
 	InTurns bool
 	// KilledAt is the limit at which the pile-up was OOM-killed. It is 0 if there was no kill.
 	KilledAt int64
+}
+
+// withoutBusyGrowth returns the pile-up without the memory that came while the server was kept busy. That step sends
+// thousands of requests, whose garbage fills a heap however few of them wait. The garbage may also hide a pool that
+// grows slowly, so replies in turns no longer count as proof of a fixed pool.
+func (p *PileUp) withoutBusyGrowth() *PileUp {
+	if p.Line.Busy < onePiece {
+		return p
+	}
+	staged := *p
+	staged.Line.Points = slices.Clone(p.Line.Points)
+	staged.Line.Points[len(staged.Line.Points)-1].Memory -= p.Line.Busy
+	staged.Line.Busy = 0
+	staged.InTurns = false
+	return &staged
 }
 
 // roomForStall returns a minimum for the memory limit, with room for the requests that wait in the container while a

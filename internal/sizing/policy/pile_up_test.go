@@ -119,6 +119,26 @@ func TestGarbageIsNoPileUp(t *testing.T) {
 	}
 }
 
+func TestGarbageOfABusyServerAsksForNoHigherLimit(t *testing.T) {
+	// These are the figures of a Tomcat with -Xms512m, which touched its heap while it was kept busy.
+	const limit = 672 * mi
+	for name, line := range map[string]*PileUp{
+		"replies in turns":    lineAt(20, 186, 187, 187, 348),
+		"replies at one time": together(lineAt(20, 186, 187, 187, 348), 7),
+	} {
+		facts := uses100(keptBusy(line, 159))
+		facts.Heap = &trial.Heap{Least: 512 * mi, Most: 512 * mi}
+		safe := LeastSafe(asking(scenarios.LowestLimit), facts, limit)
+		if safe.Exceeds(limit) || safe.Stall.Unmeasured == "" {
+			t.Errorf("%s: the least safe limit is %dMi, and the stall is %+v", name, safe.Least/mi, safe.Stall)
+		}
+		facts.Heap = nil
+		if safe := LeastSafe(asking(scenarios.LowestLimit), facts, limit); !safe.Exceeds(limit) {
+			t.Errorf("%s: without a heap, the least safe limit is only %dMi", name, safe.Least/mi)
+		}
+	}
+}
+
 func TestAStallNeverRaisesTodaysLimit(t *testing.T) {
 	g, f := asking(scenarios.LowestLimit), uses100(lineAt(2, 50, 56, 64, 80))
 	g.Before[0].MemoryRequest, g.Before[0].MemoryLimit = 100*mi, 240*mi
