@@ -102,7 +102,11 @@ func GoesOn(goal Goal, step Step, soFar Observation) (why string, settled bool) 
 	if len(all) == 0 || slices.ContainsFunc(all, func(u Unsettled) bool { return u.Outgrows(goal, step) || u.IsNewLeak(step, soFar.Window) }) {
 		return "", len(all) == 0
 	}
-	return all[0].String(), false
+	first := all[0]
+	if !first.Steady {
+		first.Limit = 0 // a rough trend gives no forecast of when the limit is reached
+	}
+	return first.String(), false
 }
 
 // Outgrows is true if memory that a step sizes grows steadily, has used half of its headroom, and may get more.
