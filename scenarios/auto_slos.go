@@ -53,7 +53,8 @@ func slosText(given []string) (slos, timeout string) {
 	if len(given) == 0 {
 		return `# You gave no SLO. So "plimsoll tune" takes the service with generous limits as the standard:
 # the new values must not make it clearly slower, or make more requests fail. Its result names the SLOs.
-# All other commands use these defaults: ` + strings.Join(GuessedSLOs(), ", ") + `.
+# The other commands use these defaults: ` + strings.Join(GuessedSLOs(), ", ") + `.
+# But "plimsoll check" of manifests or of a new image sets no limit on response times.
 # To give your own, write a list such as ["p95 < 500ms", "errors < 0.1%"].
 slos: auto`, "# With \"slos: auto\", tune derives it from the slowest reply; other commands take 5s.\n  # timeout: 5s"
 	}

@@ -65,7 +65,7 @@ func (r Result) ForProduction(s autoscaling.Snapshot, now trial.Settings) (Resul
 		}
 	}
 	if len(kept) > 0 {
-		const why = "the test did not read production's history, so it only raises values"
+		const why = "the test did not read this workload's history in production, so it only raises values"
 		if len(rising) == 0 {
 			refusal := fmt.Errorf("nothing is applied: %s, and none is too low", why)
 			return r, fault.WithRemedy(refusal, fault.Allow("if production is like the test, to lower them",
