@@ -3,7 +3,6 @@ package policy
 import (
 	"fmt"
 	"math"
-	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -42,21 +41,6 @@ type PileUp struct {
 	InTurns bool
 	// KilledAt is the limit at which the pile-up was OOM-killed. It is 0 if there was no kill.
 	KilledAt int64
-}
-
-// withoutBusyGrowth returns the pile-up without the memory that came while the server was kept busy. That step sends
-// thousands of requests, whose garbage fills a heap however few of them wait. The garbage may also hide a pool that
-// grows slowly, so replies in turns no longer count as proof of a fixed pool.
-func (p *PileUp) withoutBusyGrowth() *PileUp {
-	if p.Line.Busy < onePiece {
-		return p
-	}
-	staged := *p
-	staged.Line.Points = slices.Clone(p.Line.Points)
-	staged.Line.Points[len(staged.Line.Points)-1].Memory -= p.Line.Busy
-	staged.Line.Busy = 0
-	staged.InTurns = false
-	return &staged
 }
 
 // roomForStall returns a minimum for the memory limit, with room for the requests that wait in the container while a
@@ -178,7 +162,11 @@ func (c container) addedInStall(n int) float64 {
 // whyUnmeasured returns why the memory of requests that wait for a stalled dependency is unknown, or "" if a load test
 // has measured that memory. A test in which memory stopped growing with more requests counts only if the replies came a
 // few at a time, as from a fixed pool of workers. Otherwise the requests may never have reached the server.
+// A heap that grew while the server was kept busy proves nothing either, because that step sends thousands of requests.
 func (c container) whyUnmeasured() string {
+	if c.Heap != nil && c.PileUp.Line.Busy >= onePiece {
+		return "the heap grew under load, but that may be only garbage"
+	}
 	if c.PileUp.Unmeasured != "" || c.PileUp.InTurns {
 		return c.PileUp.Unmeasured
 	}

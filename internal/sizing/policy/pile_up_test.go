@@ -125,6 +125,7 @@ func TestGarbageOfABusyServerAsksForNoHigherLimit(t *testing.T) {
 	for name, line := range map[string]*PileUp{
 		"replies in turns":    lineAt(20, 186, 187, 187, 348),
 		"replies at one time": together(lineAt(20, 186, 187, 187, 348), 7),
+		"a rise before that":  together(lineAt(20, 186, 189, 193, 360), 0),
 	} {
 		facts := uses100(keptBusy(line, 159))
 		facts.Heap = &trial.Heap{Least: 512 * mi, Most: 512 * mi}

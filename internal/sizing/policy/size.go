@@ -52,9 +52,6 @@ type container struct {
 }
 
 func newContainer(g trial.Goal, e Evidence) container {
-	if e.Heap != nil && e.PileUp != nil {
-		e.PileUp = e.PileUp.withoutBusyGrowth()
-	}
 	return container{Evidence: e, goal: g, headroom: headroomOf(g, e.Resource)}
 }
 
