@@ -116,10 +116,10 @@ func (d *drawing) stallAxes(x, y axis) {
 	d.nameAcross(x, name)
 }
 
-// stallLimits draws the least safe limit and the printed one, and keeps their names apart.
+// stallLimits draws the lowest safe limit and the printed one, and keeps their names apart.
 func (d *drawing) stallLimits(c safeContainer, x, y axis) {
 	const labelHeight = 14
-	levels := []level{{"new", "limit", int64(c.limit)}, {"safe", "least safe", int64(c.Least)}}
+	levels := []level{{"new", "limit", int64(c.limit)}, {"safe", "lowest safe", int64(c.Least)}}
 	if c.limit < c.Least {
 		levels[0], levels[1] = levels[1], level{"short", "limit", int64(c.limit)}
 	}
@@ -152,7 +152,7 @@ func stallSentence(c safeContainer) string {
 	if s.InFlight > last.InFlight {
 		text += ", for which the line gives " + units.Memory(s.Computed)
 	}
-	return text + ". The least safe limit adds a margin and headroom."
+	return text + ". The lowest safe limit adds a margin and headroom."
 }
 
 func stallTable(c safeContainer) document.Table {

@@ -31,7 +31,7 @@ func proposed(i int) trial.Proposal {
 	p.Values = []trial.ProposedValue{
 		value(cpu, "request", 1000, 210, trial.OnProduction, "at the p95 of 14 days, a Pod used 200m, plus 5%"),
 		value(cpu, "limit", 2000, 2000, trial.OnToday, "kept: a lower limit would save nothing"),
-		value(memory, "request", 512*mib, 300*mib, trial.OnProduction, "at the peak of 14 days, a Pod used 300Mi"),
+		value(memory, "request", 512*mib, 300*mib, trial.OnProduction, "at its peak in 14 days, a Pod used 300Mi"),
 		value(memory, "limit", 1024*mib, 600*mib, trial.OnProduction, "a Pod reached 300Mi in a sample"),
 	}
 	for l, unit := range map[trial.Limit]int64{cpu: 1, memory: mib} {

@@ -9,7 +9,7 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// safeContainer is the least safe memory limit of a container, beside the printed one.
+// safeContainer is the lowest safe memory limit of a container, beside the printed one.
 type safeContainer struct {
 	trial.SafeLimit
 	name string
@@ -50,7 +50,7 @@ func (c safeContainer) urgent() bool {
 	return c.Exceeds(c.limit) || (c.Stall != nil && c.Stall.KeepsLimit)
 }
 
-const safeLimitsTitle = "The least safe memory limit"
+const safeLimitsTitle = "The lowest safe memory limit"
 
 // urgentSafeLimits returns the sentences about stalls that the user may act on. A limit that covers a stall has none.
 func urgentSafeLimits(r Run) (sentences []string) {
@@ -98,7 +98,7 @@ func splitNotable(all []safeContainer) (notable, others []safeContainer) {
 	return notable, others
 }
 
-// safeLimits name the least safe memory limit of each container, and the stall that its printed limit covers.
+// safeLimits name the lowest safe memory limit of each container, and the stall that its printed limit covers.
 func safeLimits(r Run) (sentences []string) {
 	all := safeContainers(r)
 	if len(all) == 0 {
@@ -123,7 +123,7 @@ func safeLimits(r Run) (sentences []string) {
 // otherSafeLimits is one sentence for the containers that are not notable.
 func otherSafeLimits(others []safeContainer) string {
 	amount := func(c safeContainer) string { return trial.Memory.Text(int64(c.Least)) + " for " + c.name }
-	text := "The least safe limit is " + strings.Join(lists.Map(others, amount), ", ")
+	text := "The lowest safe limit is " + strings.Join(lists.Map(others, amount), ", ")
 	switch {
 	case slices.ContainsFunc(others, func(c safeContainer) bool { return !c.measured() }):
 		return text + "."
@@ -135,7 +135,7 @@ func otherSafeLimits(others []safeContainer) string {
 
 // noSafeLimit is for values that no search has confirmed. It is empty for the searches of earlier versions.
 func noSafeLimit(r Run) []string {
-	const notMeasured = "The least safe memory limit was not measured: "
+	const notMeasured = "The lowest safe memory limit was not measured: "
 	switch result, _ := r.ended(); {
 	case result.Untested != nil && len(r.Trials) == 0:
 		return []string{notMeasured + "no test ran."}

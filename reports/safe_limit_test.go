@@ -56,10 +56,10 @@ func TestSafeLimits(t *testing.T) {
 		safe []trial.SafeLimit
 		want []string
 	}{
-		"alone": {[]trial.SafeLimit{forking()}, []string{"The least safe memory limit" + computed, covers}},
+		"alone": {[]trial.SafeLimit{forking()}, []string{"The lowest safe memory limit" + computed, covers}},
 		"behind a sidecar": {[]trial.SafeLimit{flat(), forking()}, []string{
-			"The least safe memory limit of c1" + computed, covers,
-			"The least safe limit is 32Mi for c0, whose memory hardly grew; its limit covers that stall.",
+			"The lowest safe memory limit of c1" + computed, covers,
+			"The lowest safe limit is 32Mi for c0, whose memory hardly grew; its limit covers that stall.",
 		}},
 		"not measured": {[]trial.SafeLimit{unmeasured, unmeasured}, []string{
 			"What a stall needs was not measured: no request reads.",

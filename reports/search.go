@@ -165,9 +165,9 @@ func reasons(r Run) (all []string) {
 		add(e.Request, " request "+e.RequestReason, e.RequestFloors)
 		add(e.Recommended, fmt.Sprintf(" limit %s: %s", e.Resource.Text(e.Recommended), e.LimitReason), e.Floors)
 		if s := e.Safe; s != nil && s.Stall != nil && s.Stall.Unmeasured != "" {
-			all = append(all, "  The least safe limit is not known.")
+			all = append(all, "  The lowest safe limit is not known.")
 		} else if s != nil {
-			all = append(all, fmt.Sprintf("  The least safe limit is %s: %s.", e.Resource.Text(int64(s.Least)), s.Why))
+			all = append(all, fmt.Sprintf("  The lowest safe limit is %s: %s.", e.Resource.Text(int64(s.Least)), s.Why))
 		} else if e.LeastSafe > 0 && len(e.Floors) > 0 && e.Warm == nil {
 			all = append(all, fmt.Sprintf("  The lowest safe limit is %s.", e.Resource.Text(e.LeastSafe)))
 		}

@@ -51,7 +51,7 @@ func TestAResultWithoutAProblemIsShort(t *testing.T) {
 		}
 		page := string(render(t, HTML, r))
 		top, details, _ := strings.Cut(page, `<h2 id="details">`)
-		for _, remark := range []string{"least safe memory limit", "You gave no SLO", "rest on the test"} {
+		for _, remark := range []string{"lowest safe memory limit", "You gave no SLO", "rest on the test"} {
 			if strings.Contains(text, remark) || strings.Contains(top, remark) {
 				t.Errorf("the short result, or the top of the page, has %q:\n%s", remark, text)
 			}

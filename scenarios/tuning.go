@@ -41,7 +41,7 @@ type MemoryLimit string
 // The choices for a memory limit. Results of earlier versions have none: their search took the lowest limit.
 const (
 	KeepLimit   MemoryLimit = "keep"   // it stays, unless a lower one saves something
-	LowestLimit MemoryLimit = "lowest" // it falls to the least safe limit
+	LowestLimit MemoryLimit = "lowest" // it falls to the lowest safe limit
 )
 
 // PileUp is about the requests that wait in a service while a dependency stalls. The zero value covers no stall.
@@ -121,7 +121,7 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 			doc: "How to size the CPU request if the CPU limit is higher or unset. `warm` takes the usage after warm-up; `full-node` requests more, for [nodes without spare CPU](values.md#full-nodes)."},
 		{key: "memory_limit", value: scalar(&t.MemoryLimit, choice(KeepLimit, LowestLimit)),
 			doc: "`keep` leaves a memory limit above its request as it is, unless a lower one " +
-				"[saves something](values.md#the-memory-limit). `lowest` asks for the least safe limit."},
+				"[saves something](values.md#the-memory-limit). `lowest` asks for the lowest safe limit."},
 		{key: "pile_up", value: object(nil, "tuning.pile_up", func() []field { return pileUpFields(&t.PileUp) }),
 			doc: "How `tune` makes room for the requests that [wait while a dependency stalls](memory.md#a-stall)."},
 		{key: "budget", value: object(nil, "tuning.budget", func() []field {
@@ -152,7 +152,8 @@ func pileUpFields(p *PileUp) []field {
 			doc: "The most requests that are sent at once, to measure their memory. " +
 				"Each may take a connection to your database. With fewer than 4, none are sent."},
 		{key: "stall", value: scalar(&p.Stall, duration(0, LongestStall)),
-			doc: "How long a stall the least safe limit covers, at the peak rate. `0s` covers none, and sends nothing."},
+			doc: "How long a stall the lowest safe limit covers, at the peak rate. " +
+				"`0s` covers none, and sends nothing."},
 		{key: "max_in_flight", value: scalar(&p.MaxInFlight, whole(1, 1_000_000)),
 			doc: "The most requests that can wait in one Pod: the cap of your gateway, or of your server's workers."},
 	}

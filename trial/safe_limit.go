@@ -21,12 +21,12 @@ type SafeLimit struct {
 
 // Stall is what one container needs while a dependency does not answer.
 type Stall struct {
-	// Length of the stall that the least safe limit covers.
+	// Length of the stall that the lowest safe limit covers.
 	Length time.Duration `json:"length_ns"`
 	// Rate is how many requests a second begin to wait in one Pod. InFlight of them wait at the end.
 	Rate     float64 `json:"hits_per_second"`
 	InFlight int     `json:"in_flight"`
-	// Unmeasured says why there is no Line. The least safe limit is then only a guess with a wide margin.
+	// Unmeasured says why there is no Line. The lowest safe limit is then only a guess with a wide margin.
 	Unmeasured string `json:"unmeasured,omitempty"`
 	// KeepsLimit is true if today's limit stays only because the stall was not measured.
 	KeepsLimit bool `json:"keeps_limit,omitempty"`
@@ -45,16 +45,16 @@ type Stall struct {
 	CoversAny bool `json:"covers_any,omitempty"`
 }
 
-// Exceeds reports whether limit is known to be below the least safe one. A limit of 0 is not set.
+// Exceeds reports whether limit is known to be below the lowest safe one. A limit of 0 is not set.
 func (s SafeLimit) Exceeds(limit scenarios.Bytes) bool {
 	guessed := s.Stall != nil && s.Stall.Unmeasured != "" && !s.Stall.Killed
 	return limit > 0 && limit < s.Least && !guessed
 }
 
-// Sentences name the least safe limit, and the stall that the recommended limit covers. A limit of 0 is not set.
+// Sentences name the lowest safe limit, and the stall that the recommended limit covers. A limit of 0 is not set.
 // Each sentence fits a line. of is like " of app", or empty if the container is clear.
 func (s SafeLimit) Sentences(of string, limit scenarios.Bytes) []string {
-	least := fmt.Sprintf("The least safe memory limit%s is %s", of, Memory.Text(int64(s.Least)))
+	least := fmt.Sprintf("The lowest safe memory limit%s is %s", of, Memory.Text(int64(s.Least)))
 	if s.TestAlone {
 		least += " by the test alone"
 	}

@@ -27,7 +27,7 @@ type jvm struct {
 	// filled is the trial that has shown what it holds beside a full heap. later is what a long soak has added to that after the start.
 	filled *trial.Trial
 	later  float64
-	// unlimitedHeap is the heap of a container that stays without a memory limit. Only its least safe limit counts it.
+	// unlimitedHeap is the heap of a container that stays without a memory limit. Only its lowest safe limit counts it.
 	unlimitedHeap *trial.Heap
 }
 

@@ -68,7 +68,7 @@ func (s *search) safeLimit(l *limit) *trial.SafeLimit {
 	return policy.LeastSafe(s.goal, facts, l.sizes.Limit.Amount)
 }
 
-// tooLowForStall is a warning if the recommended limit is below the least safe one; "" if it is not.
+// tooLowForStall is a warning if the recommended limit is below the lowest safe one; "" if it is not.
 func tooLowForStall(e trial.Evidence) string {
 	if e.Safe == nil || e.Safe.Stall == nil || !e.Safe.Exceeds(scenarios.Bytes(e.Recommended)) {
 		return ""

@@ -26,8 +26,8 @@ func (a *app) applyCommand() *cobra.Command {
 rollout, and undoes it if the new Pods do not become Ready, are OOM-killed, or log that a heap ran out.
 
 It takes the latest tune or envelope, or RUN: a folder, report.json or run.plimsoll. It refuses a result that:
-  - is not confirmed, or was tested with a path or rate that plimsoll assumed
-  - rests on production alone, unless you add --allow untested
+  - did not pass its final trials, or was tested with a path or rate that plimsoll guessed
+  - comes from past usage without a load test, unless you add --allow untested
   - comes from another image, or is older than 30 days
   - conflicts with an autoscaler or a heap size
 A result from another cluster or namespace, or from manifests, only raises values (docs/releases.md).
@@ -37,7 +37,8 @@ HelmRelease or an Argo CD Application. It renders the manifests before and after
 an edit that would also change something else.
 After a tune of several workloads, or given a fleet.json or a scan.json, --to applies all their results.
 --branch then makes one branch with a commit for each workload, and with --pull-request one pull request.
--n selects the workloads of one namespace. What your team has reverted or closed does not come again.
+-n selects the workloads of one namespace.
+A change that you reverted, or whose pull request you closed, is not repeated.
 
 Exit codes: 0 changed, or nothing to change · 1 the new Pods failed, and it was undone · 2 bad input ·
 3 refused, or the end of the rollout is not known · 4 it could not be undone.`,
@@ -88,7 +89,7 @@ Exit codes: 0 changed, or nothing to change · 1 the new Pods failed, and it was
 	c.Flags().StringSliceVar(&config.Allow, "allow", nil,
 		"skip these safety `checks`: cluster (lower what was tested in another cluster or namespace), image (tested with another image), "+
 			"age (result older than 30 days), resources (changed since the test), autoscalers (conflict with an autoscaler), "+
-			"heap (may outgrow the memory limit), untested (values from production alone). "+
+			"heap (may outgrow the memory limit), untested (values without a load test). "+
 			"With --to: derived (the chart computes other fields from the resources), "+
 			"readers (a tool such as Jsonnet may read the edited file), generated (a build writes the edited file), "+
 			"declined (reverted before, or in a closed pull request), below-test (less than a load test has confirmed), "+

@@ -24,7 +24,8 @@ func registerApplyTo(flags *pflag.FlagSet, to *gitops.Config) {
 	flags.StringVar(&to.BranchPrefix, "branch-prefix", "plimsoll", "name the pull request's branch `prefix`/NAMESPACE/KIND-NAME")
 	flags.Float64Var(&to.Noise, "noise", gitops.DefaultNoise, "open no pull request if each value changes by less than this `percent`")
 	flags.Float64Var(&to.MinSaving, "min-saving", gitops.DefaultMinSaving,
-		"with --branch: commit untested values only if they save this `amount` a month, or remove a risk; 0 takes all")
+		"with --branch for many workloads: commit values only if they save this `amount` a month, or remove a risk; "+
+			"0 takes all")
 	flags.IntVar(&to.MaxChanges, "max-changes", 0,
 		"with --branch: change only this `number` of workloads, first those at risk, then those that save most")
 	flags.StringVar(&to.Chart, "chart", "", "with --to: the `folder` of the Helm chart, if the checkout does not have it")

@@ -21,18 +21,19 @@ func (a *app) checkCommand() *cobra.Command {
 		Short: "Test whether a workload meets its SLOs at its current limits",
 		Long: `Tests whether a workload holds its load at the requests and limits that it has. It changes none of them.
 
-With deploy/NAME (also sts, ds, rollout) it runs one trial on a copy that gets no live traffic. That takes about a minute,
-and longer at low rates. Give --path and --rate for realistic traffic.
+With deploy/NAME (also sts, ds, rollout) it runs one short load test (a trial) on a copy that gets no live traffic.
+The trial takes about a minute, and longer at low rates. Give --path and --rate for realistic traffic.
 The copy uses the workload's real database (docs/safety.md).
 
 With only a scenario file, or with --baseline, it runs every scenario. --baseline, a saved run of an earlier check or tune,
 shows what got worse since. For a local or Docker service, --before measures the version before your change if no baseline fits.
 
-After a soak, it warns if memory or response times kept growing.
+After a long trial at a constant rate (a soak), it warns if memory or response times kept growing.
 
-Exit codes: 0 passed · 1 an SLO was missed, a limit was used up, a container was killed, or a figure got worse by more than
-its noise · 3 it could not be measured or compared, memory is about to run out, or production needs more than the test.`,
-		Example: `  plimsoll check deploy/web                                          a first answer
+Exit codes: 0 passed · 1 an SLO was missed, a limit was used up, a container was killed, or a measurement is
+clearly worse than in the baseline · 3 it could not be measured or compared, memory is about to run out, or
+production needs more than the test.`,
+		Example: `  plimsoll check deploy/web                                          a quick test
   plimsoll check deploy/web --path /orders --rate 300/s              with a realistic path
   plimsoll check k8s/ --set-image app=shop/web:2                     does the next release fit its values?
   plimsoll check -f scenarios.yaml                                   make a baseline

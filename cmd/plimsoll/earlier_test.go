@@ -76,7 +76,7 @@ func TestEarlierRunsAreResumed(t *testing.T) {
 	})
 }
 
-// A search of 1ce321eb goes on by its own rules: it sends no pile-up, and names no least safe limit.
+// A search of 1ce321eb goes on by its own rules: it sends no pile-up, and names no lowest safe limit.
 func TestASearchFromBeforeKeptLimitsIsResumed(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const run, folder = "1ce321eb/tune", "plimsoll-report/2026-12-31-160000"

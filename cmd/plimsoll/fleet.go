@@ -24,7 +24,7 @@ import (
 const fleetHelp = `
 
 With a folder of scenario files, or with -l, it tests several workloads, all within --max-time (docs/fleet.md).
-With -l and --entry it tests them as one application, and only the entry gets a load (docs/application.md).`
+With -l and --entry it tests them as one application, and loads only the workload of --entry (docs/application.md).`
 
 // takeFleets lets c take a folder or a selector, for which it calls run instead of its own RunE.
 func (a *app) takeFleets(c *cobra.Command, o *sessionOptions, each *session.Config, run func(context.Context, fleet.Config, event.Listener) (*fleet.Result, error)) {

@@ -76,11 +76,11 @@ func writeCommands(b *strings.Builder, root *cobra.Command) {
 	}
 	section(b, "Examples", root.Example)
 	fmt.Fprintf(b, `Exit codes:
-  0  found and confirmed
+  0  the limits passed
   1  an SLO is missed, no limits can meet it, or worse than the baseline
   2  bad usage or a bad file
-  3  not measured or not confirmed
-  4  restore not confirmed
+  3  the result could not be measured or confirmed
+  4  changes may be left behind; run the printed command
 
 "%[1]s COMMAND --help" explains a command.
 "%[1]s options" lists the flags that all commands take.

@@ -37,7 +37,7 @@ If the latest run has no data for a format, an earlier run is used: the newest t
 or envelope for -o patch, and the newest capacity or envelope for -o hpa.`,
 		Example: `  plimsoll report                                       the latest run
   plimsoll report --verbose                             also why each value was chosen
-  plimsoll report --latest tune -o json                 the latest search, whatever ran after it
+  plimsoll report --latest tune -o json                 the latest tune, whatever ran after it
   plimsoll report plimsoll-report/2026-12-17-114700     an earlier run
   plimsoll report -o patch > patch.yaml                 what kubectl patch takes
   plimsoll report -o markdown -o junit=junit.xml`,

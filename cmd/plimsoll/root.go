@@ -53,11 +53,11 @@ func (a *app) rootCommand() *cobra.Command {
 		Version:     versionLine(),
 		Short:       "Find CPU and memory requests and limits, from history and by load tests",
 		Long: `Plimsoll finds the CPU and memory requests and limits that workloads need:
-from their history, and by load-testing a copy.`,
+by load-testing a temporary copy, and from their past usage.`,
 		Example: `  plimsoll demo                      see it work, on this machine
-  plimsoll scan -n shop              find waste and risks; changes nothing
-  plimsoll check deploy/web -n shop  a first answer, from a copy of web
-  plimsoll tune deploy/web -n shop   new requests and limits`,
+  plimsoll check deploy/web -n shop  a quick test, on a copy of web
+  plimsoll tune deploy/web -n shop   new requests and limits
+  plimsoll scan -n shop              find waste and risks; changes nothing`,
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		Args: func(c *cobra.Command, args []string) error {

@@ -18,15 +18,16 @@ func (a *app) tuneCommand() *cobra.Command {
 		Use:   "tune [MANIFESTS] [deploy/NAME] | docker://IMAGE | FILE | FOLDER",
 		Short: "Find the CPU and memory requests and limits for a workload",
 		Long: `Load-tests a workload, and finds its CPU and memory requests and limits. Each value has headroom, and covers
-what the live Pods need. By default, a limit above its request stays unless it has to rise (docs/values.md).
+what the live Pods need. A memory limit above its request normally stays. A CPU limit above its request stays if the
+scenario file has "qos: keep", as most generated files do (docs/values.md).
 
-Each trial tries a value for one limit under load, and watches response times, OOM kills and throttling. Then
-every scenario and a short burst run on fresh replicas, at exactly the limits that are printed.
+Each trial is a short load test of one limit, which watches response times, OOM kills and throttling. Then every
+scenario runs on new Pods, at exactly the limits that are printed.
 
 With deploy/NAME (also sts, ds, rollout) it tests a copy that gets no live traffic, and deletes it at the end.
 The copy uses the workload's real database (docs/safety.md). It runs cat in the live Pods, unless --exec=false.
 With job/NAME or cronjob/NAME each trial is one run of a copy, which does the work again (docs/jobs.md).
-If it can't test a workload, it prints the values that production alone gives, and exits with code 3.
+If it can't test a workload, it prints untested values from past usage, and exits with code 3.
 
 With -n, -l or -A and no workload, it learns the traffic of each workload there, shows one plan, and asks once.`,
 		Example: `  plimsoll tune deploy/web                             on a copy, which gets no live traffic
@@ -50,8 +51,8 @@ With -n, -l or -A and no workload, it learns the traffic of each workload there,
 	f.BoolVar(&config.RaiseOnly, "raise-only", false,
 		"lower no request and no limit; only raise those that are too low")
 	f.StringVar((*string)(&config.CPURequest), "cpu-request", "",
-		"`way` to size a CPU request: warm computes it from the usage, and full-node tests it, for a node without "+
-			"spare CPU (default: from the scenario file; full-node for a launch)")
+		"`way` to size a CPU request: warm takes the usage after the warm-up, and full-node tests the request, "+
+			"for a node without spare CPU (default: from the scenario file; full-node for a launch)")
 	registerMaxDuration(f, &config.Config)
 	o.register(c, &config.Config, formatNames())
 	registerCoexistence(f, &config.Cluster.Coexistence)
@@ -71,10 +72,11 @@ With -n, -l or -A and no workload, it learns the traffic of each workload there,
 }
 
 func registerSearch(f *pflag.FlagSet, config *session.TuneConfig) {
-	f.BoolVar(&config.Resume, "resume", false, "continue the latest unfinished search")
+	f.BoolVar(&config.Resume, "resume", false, "continue the latest unfinished run of tune")
 	f.StringVar(&config.From, "from", "", "retest the values of this `run` of tune (its folder, report.json or run.plimsoll), which takes only a few trials")
 	f.StringVar((*string)(&config.Start), "start", "", "`limits` of the first trial: ample (the highest allowed), current, or conservative (100m and 50Mi) (default: from the scenario file)")
-	f.IntVar(&config.MaxTrials, "max-trials", 0, "most trials for the search and its soak; the short ones that confirm come on top (default: from the scenario file)")
+	f.IntVar(&config.MaxTrials, "max-trials", 0,
+		"most trials to run, not counting the short ones that confirm the result (default: from the scenario file)")
 	f.DurationVar(&config.MaxTime, "max-time", 0, "time limit for all trials (default: from the scenario file)")
 }
 
@@ -83,11 +85,11 @@ func takeMemoryFlags(c *cobra.Command, config *session.Config) {
 	const fromFile = " (default: from the scenario file, or "
 	f := c.Flags()
 	f.StringVar((*string)(&config.MemoryLimit), "memory-limit", "",
-		"`keep` a memory limit that is above its request, or lowest: take the least safe one"+fromFile+"keep)")
+		"`keep` a memory limit that is above its request, or lowest: take the lowest safe one"+fromFile+"keep)")
 	stall := f.Duration("stall", 0,
-		"how long a stall of a dependency the least safe memory limit covers; 0s covers none"+fromFile+"30s)")
+		"how long a dependency may hang before the lowest safe memory limit is full; 0s leaves no room"+fromFile+"30s)")
 	pileUp := f.Bool("pile-up", true,
-		"send up to 16 reads at once, to measure what a stall needs; --pile-up=false sends none")
+		"send up to 16 HTTP reads at once, to measure the memory needed while a dependency hangs; false sends none")
 	c.PreRun = func(*cobra.Command, []string) {
 		if f.Changed("stall") {
 			config.Stall = stall

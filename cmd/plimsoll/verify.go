@@ -33,11 +33,12 @@ evictions, heap errors in the logs, throttling, the SLOs, CPU per request, repli
 It reads the cluster and Prometheus, and changes nothing.
 
 It counts from the end of the rollout, and says "holds" only if it could judge every SLO.
-It takes the latest search, or the RUN that you name (its folder, report.json or run.plimsoll), and shows its predictions.
-With deploy/NAME it needs no search, and takes SLOs and prices from the scenario file if there is one.
+It takes the latest tune, or the RUN that you name (its folder, report.json or run.plimsoll), and shows its predictions.
+With deploy/NAME it needs no saved run, and takes SLOs and prices from the scenario file if there is one.
 
 With -A, --all or -l it takes each workload whose requests or limits changed in the last two weeks, and prints one
-table. So it does for the workloads of a scan.json or a fleet.json. In your Git checkout, it names the commit to revert.
+table. A scan.json or a fleet.json gives the same table for its workloads.
+In your Git checkout, it names the commit to revert.
 
 Exit codes: 0 it holds · 1 undo it; the command is printed · 3 too early to tell, or not known.`,
 		Example: `  plimsoll verify --prometheus-url http://127.0.0.1:9090

@@ -87,7 +87,7 @@ func (w *member) addWorkingSet(container string, pods []prometheus.Series, own i
 		return
 	}
 	d := live.Demand{LiveUse: peak, Own: own, Smallest: w.smallest(pods, 1)}
-	d.Kind, d.Source = trial.LiveUsage, "at the peak of "+lengthText(d.Covers)+", a Pod"
+	d.Kind, d.Source = trial.LiveUsage, "at its peak in "+lengthText(d.Covers)+", a Pod"
 	if d.Ago >= 2*oneDay {
 		d.Source = "at its peak " + units.Ago(d.Ago) + ", a Pod"
 	}

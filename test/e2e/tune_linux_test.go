@@ -38,7 +38,7 @@ func TestTuneChangesOneLimitPerTrial(t *testing.T) {
 	}
 }
 
-// By default only the request falls. No trial has to fail for that, and a pile-up gives the least safe limit.
+// By default only the request falls. No trial has to fail for that, and a pile-up gives the lowest safe limit.
 func TestALimitAboveItsRequestStays(t *testing.T) {
 	f := newFolder(t, "two-containers.yaml")
 	f.replace(t, "resources: {", "resources: {requests: {memory: 256Mi}, ", "start: conservative", "start: ample",

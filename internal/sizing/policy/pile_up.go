@@ -82,8 +82,8 @@ func (c container) pileUpText() string {
 	if c.whyUnmeasured() != "" {
 		return "a wide margin for a stall, which was not measured"
 	}
-	return fmt.Sprintf("computed for the %s that wait in a stall of %s",
-		units.Count(c.requestsInStall(), "request"), units.Time(c.goal.Tuning.PileUp.Stall))
+	return fmt.Sprintf("computed for %s queued while a dependency hangs for %s",
+		units.Count(c.requestsInStall(), "HTTP request"), units.Time(c.goal.Tuning.PileUp.Stall))
 }
 
 // limitForStall returns the lowest memory limit with room for the requests that wait while a dependency does not

@@ -131,11 +131,11 @@ func TestGarbageOfABusyServerAsksForNoHigherLimit(t *testing.T) {
 		facts.Heap = &trial.Heap{Least: 512 * mi, Most: 512 * mi}
 		safe := LeastSafe(asking(scenarios.LowestLimit), facts, limit)
 		if safe.Exceeds(limit) || safe.Stall.Unmeasured == "" {
-			t.Errorf("%s: the least safe limit is %dMi, and the stall is %+v", name, safe.Least/mi, safe.Stall)
+			t.Errorf("%s: the lowest safe limit is %dMi, and the stall is %+v", name, safe.Least/mi, safe.Stall)
 		}
 		facts.Heap = nil
 		if safe := LeastSafe(asking(scenarios.LowestLimit), facts, limit); !safe.Exceeds(limit) {
-			t.Errorf("%s: without a heap, the least safe limit is only %dMi", name, safe.Least/mi)
+			t.Errorf("%s: without a heap, the lowest safe limit is only %dMi", name, safe.Least/mi)
 		}
 	}
 }
@@ -162,7 +162,7 @@ func TestWhenAMemoryLimitStays(t *testing.T) {
 		r.Resource = trial.Memory
 		return func(g *trial.Goal, _ *Evidence) { g.Ranges = []trial.Range{r} }
 	}
-	// It uses 100Mi, and the least safe limit is 174Mi.
+	// It uses 100Mi, and the lowest safe limit is 174Mi.
 	for name, c := range map[string]struct {
 		change         func(*trial.Goal, *Evidence)
 		request, limit int64

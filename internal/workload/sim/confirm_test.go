@@ -181,7 +181,7 @@ func TestKeepKeepsTheKindOfValues(t *testing.T) {
 			}
 		}
 		if least := r.Evidence[0].LeastSafe; got.CPULimit != got.CPURequest && least != int64(got.CPURequest) {
-			t.Errorf("%s: the least safe limit is %d, and the request %d", name, least, got.CPURequest)
+			t.Errorf("%s: the lowest safe limit is %d, and the request %d", name, least, got.CPURequest)
 		}
 	}
 }

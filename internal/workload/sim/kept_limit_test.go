@@ -47,7 +47,7 @@ func TestALimitThatStaysIsNotSearched(t *testing.T) {
 	r.Goal.Tuning.MemoryLimit = scenarios.LowestLimit
 	trials, step = searched(t, r.Goal, r)
 	if got := step.Result.Settings[0].MemoryLimit; got != safe.Least || !slices.Contains(purposes(trials), trial.Burst) {
-		t.Errorf("the lowest limit is %v, and the least safe one was %v; trials: %v", got, safe.Least, purposes(trials))
+		t.Errorf("the lowest limit is %v, and the lowest safe one was %v; trials: %v", got, safe.Least, purposes(trials))
 	}
 }
 

@@ -50,7 +50,7 @@ func TestLongCanary(t *testing.T) {
 	m.Apply(t, m.ns, canaryOfWeb)
 	await("Initialized")
 
-	run(0, "at the peak of 8 days, a Pod used 40Mi", "scan", "-l", "team=shop", metrics)
+	run(0, "at its peak in 8 days, a Pod used 40Mi", "scan", "-l", "team=shop", metrics)
 	m.writeAll(t, map[string]string{"deploy/web.yaml": web})
 	run(0, "350m → 30m", "apply", "plimsoll-report/scan/latest", "--to", "deploy", "--allow", "untested")
 	m.Kubectl(t, "-n", m.ns, "patch", "deploy/web", "--patch-file", filepath.Join(m.dir, "deploy/web.yaml"))

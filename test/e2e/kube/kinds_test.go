@@ -63,7 +63,7 @@ func TestKindServiceWithALivePeak(t *testing.T) {
 	e := expect.KeptLimit(t, r.Result, 256*scenarios.MiB, scenarios.GiB)
 	isPeak := func(f trial.Floor) bool { return f.Source == trial.FromProduction && f.Amount >= 120<<20 }
 	if !slices.ContainsFunc(e.Floors, isPeak) || e.Safe.Least < 120*scenarios.MiB || e.Request > 80<<20 {
-		t.Errorf("want a least safe limit above the peak, and a request below it: %+v, %+v", e.Safe, e)
+		t.Errorf("want a lowest safe limit above the peak, and a request below it: %+v, %+v", e.Safe, e)
 	}
 }
 

@@ -26,7 +26,7 @@ func writeStallTables(t *testing.T, w io.Writer) {
 	}
 	_, _ = fmt.Fprintln(w)
 	writeHead(w, "service", "kind", "tune", "exit code", "minutes", "trials", "a month", "machine's load",
-		"least safe limit", "÷ peak without page cache", "÷ kernel's peak")
+		"lowest safe limit", "÷ peak without page cache", "÷ kernel's peak")
 	var rows [][]string
 	for _, way := range tuneWays() {
 		var sum stallSummary
@@ -37,7 +37,7 @@ func writeStallTables(t *testing.T, w io.Writer) {
 	}
 	_, _ = fmt.Fprintln(w)
 	writeHead(w, "tune", "services with a kill that the old values did not have",
-		"least safe limit ÷ peak without page cache, apart from heaps", "requests below their limits, a month")
+		"lowest safe limit ÷ peak without page cache, apart from heaps", "requests below their limits, a month")
 	for _, row := range rows {
 		writeRow(w, row...)
 	}

@@ -38,7 +38,7 @@ func ShortSearch(t testing.TB, budget, code int, result trial.Result, trials []t
 }
 
 // KeptLimit is for a search of one container's memory, which had this request and limit. The request must fall, the
-// limit must stay, and the result must name the least safe one.
+// limit must stay, and the result must name the lowest safe one.
 func KeptLimit(t testing.TB, result trial.Result, request, limit scenarios.Bytes) trial.Evidence {
 	t.Helper()
 	if len(result.Evidence) != 1 {
@@ -49,7 +49,7 @@ func KeptLimit(t testing.TB, result trial.Result, request, limit scenarios.Bytes
 		t.Errorf("want a request below %v, and a limit of %v as before: %+v", request, limit, e)
 	}
 	if e.Safe == nil || e.Safe.Least == 0 {
-		t.Fatalf("no least safe limit: %+v", e)
+		t.Fatalf("no lowest safe limit: %+v", e)
 	}
 	return e
 }
