@@ -74,6 +74,7 @@ func (k *Kube) AwaitRollout(
 	unplaced := time.Now()
 	refusedSince := time.Now()
 	told := false
+	toldWhy := false
 	var before deployed.Progress
 	for {
 		now := k.watch.now()
@@ -110,8 +111,10 @@ func (k *Kube) AwaitRollout(
 		if waited > ScheduledWithin {
 			return false, inVain
 		}
-		if waited > WaitToldAfter && !told {
+		// A pull can fail long after the wait began, so the first known cause is told too.
+		if waited > WaitToldAfter && (!told || (why != "" && !toldWhy)) {
 			told = true
+			toldWhy = why != ""
 			k.Say(fmt.Sprintf("%s waits, for up to %v: %s", k.target, ScheduledWithin, waits))
 		}
 		if failing(mine, now.started, k.File().Workload.Startup, time.Now()) != "" ||

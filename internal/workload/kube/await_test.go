@@ -116,6 +116,43 @@ func TestWaitForAnImage(t *testing.T) {
 	}
 }
 
+func TestLatePullErrorIsToldOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		waitingFor := func(reason string) *core.Pod {
+			pod := pods("n")[0]
+			pod.Spec.NodeName = "node"
+			pod.Status.Conditions = nil
+			state := core.ContainerState{Waiting: &core.ContainerStateWaiting{Reason: reason}}
+			pod.Status.ContainerStatuses = []core.ContainerStatus{{Name: "app", State: state}}
+			return pod
+		}
+		const deployment = `{"metadata":{"generation":1},"spec":{"replicas":1},"status":{"observedGeneration":1}}`
+		w := &watch{
+			object:  objects.Of(parse(t, deployment)),
+			pods:    map[types.UID]*core.Pod{"": waitingFor("ContainerCreating")},
+			changed: make(chan struct{}),
+			tracker: kube.NewTracker(),
+		}
+		var said []string
+		k := &Kube{mark: "R-2", held: held{
+			target: deployed.Target{Kind: deployed.Deployment, Object: "web"}, watch: w,
+			options: Options{Notice: func(text string) { said = append(said, text) }},
+		}}
+		time.AfterFunc(3*WaitToldAfter, func() {
+			w.mu.Lock()
+			defer w.mu.Unlock()
+			w.pods[""] = waitingFor("ErrImagePull")
+			w.tell()
+		})
+		if _, err := k.AwaitRollout(t.Context(), neverGiveUp); !errors.Is(err, errNotPlaced) {
+			t.Fatalf("the wait ended with %v", err)
+		}
+		if len(said) != 2 || !strings.Contains(said[1], "ErrImagePull") {
+			t.Errorf("want the wait, and then the pull error once: %q", said)
+		}
+	})
+}
+
 // A node may need minutes to end a Pod that is short of memory. That costs one trial, not the run.
 func TestOldPodThatDoesNotEnd(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
