@@ -18,8 +18,7 @@ func (a *app) tuneCommand() *cobra.Command {
 		Use:   "tune [MANIFESTS] [deploy/NAME] | docker://IMAGE | FILE | FOLDER",
 		Short: "Find the CPU and memory requests and limits for a workload",
 		Long: `Load-tests a workload, and finds its CPU and memory requests and limits. Each value has headroom, and covers
-what the live Pods need. A memory limit above its request normally stays. A CPU limit above its request stays if the
-scenario file has "qos: keep", as most generated files do (docs/values.md).
+what the live Pods need. docs/values.md says how each value is chosen, and when today's limit stays.
 
 Each trial is a short load test of one limit, which watches response times, OOM kills and throttling. Then every
 scenario runs on new Pods, at exactly the limits that are printed.

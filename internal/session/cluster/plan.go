@@ -177,8 +177,8 @@ func PileUpText(file scenarios.File) string {
 	if hits, _ := runner.PileUpHits(file.Traffic); most == 0 || len(hits) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("once, up to %d reads at the same time for some seconds, to see what a stall needs; "+
-		"--pile-up=false turns that off", most)
+	return fmt.Sprintf("once, up to %d HTTP reads at the same time for some seconds, "+
+		"to measure the memory that a waiting request takes; --pile-up=false turns that off", most)
 }
 
 // alerts says what monitoring sees of a copy, whose trials fail on purpose.
