@@ -94,19 +94,25 @@ func usageTable(r Run) (t document.Table, guessed string) {
 			continue
 		}
 		cores, memory := baseline.MostUsed(r.Trials, s.Container)
+		underLoad := baseline.MostCoresUnderLoad(r.Trials, s.Container)
 		if math.IsNaN(cores) { // a kubelet seldom has a sample of the instant at which a Pod became Ready
-			cores = baseline.MostCoresUnderLoad(r.Trials, s.Container)
+			cores = underLoad
 		}
 		var requests []string
 		for _, x := range []struct {
 			trial.Resource
-			owner          string
-			used, headroom float64
-		}{{trial.CPU, s.Container, cores * 1000, r.Goal.Tuning.Headroom.CPU}, {trial.Memory, "", memory, r.Goal.Tuning.Headroom.Memory}} {
+			owner                  string
+			used, needed, headroom float64
+		}{
+			// A start takes all the CPU that it gets, so the CPU request does not have to cover the start.
+			{trial.CPU, s.Container, cores * 1000, underLoad * 1000, r.Goal.Tuning.Headroom.CPU},
+			{trial.Memory, "", memory, memory, r.Goal.Tuning.Headroom.Memory},
+		} {
 			l := trial.Limit{Container: s.Container, Resource: x.Resource}
 			request, used, share, found := r.Goal.Before.Request(l), "not known", "", ""
 			if !math.IsNaN(x.used) {
-				guess := r.Goal.Steps.RoundUp(x.Resource, max(x.used/usedOfNeed*(1+x.headroom), float64(floorOf(r.Goal, l))))
+				least := max(x.needed/usedOfNeed*(1+x.headroom), float64(floorOf(r.Goal, l)))
+				guess := r.Goal.Steps.RoundUp(x.Resource, least)
 				used, found = usageText(x.Resource, x.used), "about "+x.Text(guess)
 				if request > 0 {
 					share = units.Percent(x.used / float64(request))

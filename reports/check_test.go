@@ -54,6 +54,21 @@ func TestFirstAnswerWithoutTheStart(t *testing.T) {
 	}
 }
 
+func TestCPUEstimateLeavesOutTheStart(t *testing.T) {
+	r := firstRun(t, 512<<20)
+	o := &r.Trials[0].Observation
+	o.Fresh = true
+	o.Startup = new(time.Second)
+	for i := range o.Containers {
+		o.Containers[i].StartupCPU = new(0.7)
+		o.Containers[i].CPUMax = new(0.048)
+	}
+	table, _ := usageTable(r)
+	if row := strings.Join(table.Rows[0], " "); !strings.Contains(row, " 700m ") || !strings.HasSuffix(row, " 60m") {
+		t.Errorf("want the start's 700m as the usage, and the load's 48m with headroom as the estimate: %s", row)
+	}
+}
+
 // Every format for people says that the traffic was a guess, and none has a command or values that look ready for production.
 func TestAssumedTraffic(t *testing.T) {
 	first := firstRun(t, 512<<20)
