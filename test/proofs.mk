@@ -195,5 +195,5 @@ paused-rollout: build ## Values: an HPA keeps its Pods while the rollout of new 
 	$(GO) test -count=1 -v -timeout 2h -run TestPausedRollout ./test/oracle/pods \
 	  -args -state='$(CURDIR)/.cache/oracle/paused' -paused=10m
 
-full-node: build ## Values: when a CPU quota is a fair stand-in for a full node; as root, 8 minutes
+full-node: build ## Values: when a CPU quota is a fair stand-in for a full node; as root, 5 minutes
 	$(GO) run ./test/fullnode

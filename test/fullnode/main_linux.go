@@ -7,7 +7,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"math"
 	"net"
 	"os"
 	"os/exec"
@@ -25,18 +24,9 @@ import (
 
 const perHit = 2 * time.Millisecond // CPU time
 
-// weight in cgroup v2, 1 to 10000, of a request in millicores. nil: a quota instead.
-type weight func(request int) int
-
-// linear is the ratio that cgroup v1 has, and v2 with runc before 1.3.2 (KEP-2254).
-func linear(request int) int { return max(1, request*39/1000) }
-
-// newer runtimes give small requests more: 10^((log₂(s)² + 125·log₂(s)) ÷ 612 − 7 ÷ 34) for s shares, of which a core has 1024.
-// Source: github.com/opencontainers/cgroups, ConvertCPUSharesToCgroupV2Value.
-func newer(request int) int {
-	l := math.Log2(float64(request) * 1.024)
-	return int(math.Ceil(math.Pow(10, (l*l+125*l)/612-7.0/34)))
-}
+// weightOf returns about the weight that the kubelet gives a Pod with this CPU request in millicores, on cgroup v2.
+// The runtime weighs only the containers within a Pod, so its own formula does not count between neighbours.
+func weightOf(request int) int { return max(1, request*39/1000) }
 
 func main() {
 	request := flag.Int("request", 500, "CPU request of the service, in millicores")
@@ -52,11 +42,11 @@ func main() {
 func run(ctx context.Context, request int) error {
 	full := 1000 / perHit.Seconds() * float64(request) / 1e6 // hits/s that use up the request
 	fmt.Printf("%d cores, a request of %dm, %v of CPU a hit: %.0f hits/s use it up\n\n", runtime.NumCPU(), request, perHit, full)
-	fmt.Println("| hits/s | share of the request | quota: p50, p99 | full node: p50, p99 | with a newer runtime: p50, p99 |\n|---|---|---|---|---|")
+	fmt.Println("| hits/s | share of the request | quota: p50, p99 | full node: p50, p99 |\n|---|---|---|---|")
 	for _, share := range []float64{0.5, 0.6, 0.7, 0.8, 0.9, 1.1} {
 		var cells []string
-		for _, by := range []weight{nil, linear, newer} {
-			r, err := measure(ctx, request, by, share*full)
+		for _, onFullNode := range []bool{false, true} {
+			r, err := measure(ctx, request, onFullNode, share*full)
 			if err != nil {
 				return err
 			}
@@ -81,13 +71,13 @@ func times(r loadgen.Result) string {
 }
 
 // measure runs the service for one load.
-func measure(ctx context.Context, request int, by weight, rate float64) (r loadgen.Result, err error) {
+func measure(ctx context.Context, request int, onFullNode bool, rate float64) (r loadgen.Result, err error) {
 	address, err := freeAddress()
 	if err != nil {
 		return r, err
 	}
 	_, port, _ := net.SplitHostPort(address)
-	service, err := newGroup("service", request, by)
+	service, err := newGroup("service", request, onFullNode)
 	if err != nil {
 		return r, err
 	}
@@ -95,8 +85,8 @@ func measure(ctx context.Context, request int, by weight, rate float64) (r loadg
 	if err := service.start(ctx, []string{"PORT=" + port}, "bin/demoservice", "-cpu-per-hit", perHit.String(), "-cache", "1MiB"); err != nil {
 		return r, err
 	}
-	if by != nil {
-		neighbour, err := newGroup("neighbour", 1000*runtime.NumCPU()-request, by)
+	if onFullNode {
+		neighbour, err := newGroup("neighbour", 1000*runtime.NumCPU()-request, onFullNode)
 		if err != nil {
 			return r, err
 		}
@@ -136,21 +126,21 @@ type group struct {
 	started []*exec.Cmd
 }
 
-func newGroup(name string, request int, by weight) (*group, error) {
+func newGroup(name string, request int, onFullNode bool) (*group, error) {
 	root, v2 := "/sys/fs/cgroup", true
 	if _, err := os.Stat(filepath.Join(root, "cgroup.controllers")); err != nil {
 		root, v2 = filepath.Join(root, "cpu"), false
 	}
 	files := map[string]string{}
 	switch {
-	case by == nil && v2:
+	case !onFullNode && v2:
 		files["cpu.max"] = fmt.Sprintf("%d 100000", request*100)
-	case by == nil:
+	case !onFullNode:
 		files["cpu.cfs_quota_us"] = strconv.Itoa(request * 100)
 	case v2:
-		files["cpu.weight"] = strconv.Itoa(by(request))
+		files["cpu.weight"] = strconv.Itoa(weightOf(request))
 	default:
-		files["cpu.shares"] = strconv.Itoa(10 * by(request)) // only the ratio counts
+		files["cpu.shares"] = strconv.Itoa(10 * weightOf(request)) // only the ratio counts
 	}
 	g := &group{path: filepath.Join(root, "plimsoll-fullnode-"+name)}
 	if err := os.MkdirAll(g.path, 0o755); err != nil {
