@@ -63,7 +63,10 @@ func (s SafeLimit) Sentences(of string, limit scenarios.Bytes) []string {
 		return []string{least + "."}
 	case stall.Unmeasured != "":
 		said := []string{"What a stall needs was not measured: " + stall.Unmeasured + "."}
-		if stall.KeepsLimit {
+		if stall.KeepsLimit && limit == 0 {
+			said = append(said, "So no memory limit"+of+" is added. "+
+				"--stall 0s adds one, and leaves no room for a stall.")
+		} else if stall.KeepsLimit {
 			said = append(said, "So the memory limit"+of+" stays. "+
 				"--stall 0s lowers it, and leaves no room for a stall.")
 		}

@@ -63,7 +63,11 @@ func (c container) whyStallKeepsLimit() string {
 	today := c.todaysLimit()
 	needsAFirstLimit := today == 0 && IsGuaranteed(c.goal)
 	if c.whyUnmeasured() != "" && !needsAFirstLimit {
-		return notLowered + "what a stall needs was not measured"
+		const why = "what a stall needs was not measured"
+		if today == 0 && c.todaysRequest() == 0 {
+			return "not added: " + why
+		}
+		return notLowered + why
 	}
 	needed := c.limitForStall()
 	mayNeed := notLowered + "a stall may need " + c.text(float64(needed))

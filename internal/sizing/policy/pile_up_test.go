@@ -2,6 +2,7 @@ package policy
 
 import (
 	"math/rand/v2"
+	"strings"
 	"testing"
 	"time"
 
@@ -55,6 +56,25 @@ func TestAStallThatWasNotMeasuredLowersNoLimit(t *testing.T) {
 				t.Errorf("%s: %v became %dMi: %+v", name, today, limit/mi, safe.Stall)
 			}
 		}
+	}
+}
+
+func TestANewServiceIsToldWhyItGetsNoLimit(t *testing.T) {
+	g := asking(scenarios.KeepLimit)
+	g.Before[0].MemoryRequest = 0
+	g.Before[0].MemoryLimit = 0
+	evidence := uses100(&PileUp{Rate: 2, Unmeasured: "it is switched off"})
+	limit := Size(g, evidence).Limit
+	if limit.Amount != 0 || !strings.HasPrefix(limit.Why(), "not added: ") {
+		t.Errorf("%dMi: %s", limit.Amount/mi, limit.Why())
+	}
+	said := strings.Join(LeastSafe(g, evidence, 0).Sentences("", 0), " ")
+	if !strings.Contains(said, "no memory limit is added. --stall 0s adds one") {
+		t.Error(said)
+	}
+	evidence.PileUp = nil // as with --stall 0s
+	if Size(g, evidence).Limit.Amount == 0 {
+		t.Error("no limit is added, although no stall is asked for")
 	}
 }
 
