@@ -11,8 +11,11 @@ import (
 // defaultTimeout goes with GuessedSLOs.
 const defaultTimeout = 5 * time.Second
 
+// GuessedThrottling is the default SLO on throttling.
+const GuessedThrottling = "throttled < 10%"
+
 // GuessedSLOs are what "slos: auto" means to every command but tune.
-func GuessedSLOs() []string { return []string{"p99 < 200ms", "errors < 0.1%", "throttled < 10%"} }
+func GuessedSLOs() []string { return []string{"p99 < 200ms", "errors < 0.1%", GuessedThrottling} }
 
 // ForSearch is f without the SLOs that nobody gave. A search derives its own.
 func (f File) ForSearch() File {

@@ -54,7 +54,19 @@ func StandardOf(g Goal, trials []Trial) *Standard {
 	})
 	slowest := replyTime(t.Observation.Load, 1)
 	timeout := max((timeoutFactor * slowest).Round(time.Second), leastTimeout)
-	return &Standard{Trial: t.Number, SLOs: SLOsThatFit(t.Observation.Load), Timeout: timeout}
+	slos := SLOsThatFit(t.Observation.Load)
+	if g.Release != nil && slos != nil {
+		slos = append(slos, throttlingOfRelease())
+	}
+	return &Standard{Trial: t.Number, SLOs: slos, Timeout: timeout}
+}
+
+// throttlingOfRelease returns the SLO on throttling by which check judges a release without SLOs. A search of a release
+// has to meet the same SLO, or the pipeline would reject the values that the search has just confirmed.
+func throttlingOfRelease() scenarios.SLO {
+	slo, _ := scenarios.ParseSLO(scenarios.GuessedThrottling) // it is a constant
+	slo.Derived = true
+	return slo
 }
 
 // MeasuresStandard is true for a trial with generous limits that is held to no standard.

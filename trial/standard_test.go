@@ -85,6 +85,18 @@ func TestTheFirstTrialSetsTheStandard(t *testing.T) {
 	}
 }
 
+func TestTheStandardOfAReleaseBoundsThrottlingAsCheckDoes(t *testing.T) {
+	trials := []Trial{judgedWithoutSLOs(nil, loadOfHits(40, 0))}
+	g := goalWithoutSLOs()
+	if standard := StandardOf(g, trials).String(); strings.Contains(standard, "throttled") {
+		t.Errorf("the deployed version is held to %s", standard)
+	}
+	g.Release = &Release{}
+	if standard := StandardOf(g, trials).String(); !strings.HasSuffix(standard, ", throttled < 10%") {
+		t.Errorf("a release is held to %s", standard)
+	}
+}
+
 func TestABrokenOrOverloadedServiceIsNoStandard(t *testing.T) {
 	behind := loadOfHits(100, 0)
 	behind.Throughput = 3
