@@ -75,7 +75,7 @@ func valuesTable(p trial.Proposal) document.Table {
 		}
 	}
 	for _, c := range p.Autoscalers {
-		for _, v := range c.Values {
+		for _, v := range lists.Map(c.Values, trial.ChangedValue.AsAbsolute) {
 			owner := shortKind(c.Kind) + " " + c.Name
 			add(owner, v.Name, cmp.Or(v.From, notSet), v.To, basisText(p.RestsOn()), whyChanged(v))
 			t.Essential()
@@ -114,7 +114,7 @@ func valueRows(p trial.Proposal, onlyChanges bool) (rows [][]string) {
 		}
 	}
 	for _, c := range p.Autoscalers {
-		for _, v := range c.Values {
+		for _, v := range lists.Map(c.Values, trial.ChangedValue.AsAbsolute) {
 			add(shortKind(c.Kind)+" "+v.Name, cmp.Or(v.From, notSet), v.To, whyChanged(v))
 		}
 	}

@@ -28,7 +28,7 @@ func proposalsCSV(w io.Writer, all []trial.Proposal) error {
 	}
 	head = append(head, "cpu_history", "memory_history")
 	ofWorkload := []string{"replicas", "confirmed", "saving_month", "currency", "autoscalers", "risks", "worth_a_test",
-		"injected_containers", "missing"}
+		"injected_containers", "missing", "absolute_targets"}
 	rows := [][]string{append(head, ofWorkload...)}
 	for _, p := range all {
 		containers := containersOf(p)
@@ -73,9 +73,33 @@ func workloadCells(p trial.Proposal) []string {
 	saving := units.Or(p.Saving, func(x float64) string { return strconv.FormatFloat(x, 'f', 2, 64) }, "")
 	return []string{
 		strconv.Itoa(p.Replicas), strconv.FormatBool(p.Confirmed), saving, cell(p.Currency),
-		joined(lists.Map(p.Autoscalers, ChangeText)), joined(risksOf(p)), joined(reasonTexts(p)),
-		joined(p.Injected), cell(p.Missing),
+		joined(lists.Map(p.Autoscalers, changeInPercent)), joined(risksOf(p)), joined(reasonTexts(p)),
+		joined(p.Injected), cell(p.Missing), joined(absoluteTargets(p)),
 	}
+}
+
+// changeInPercent returns the text of a change with each target as a percentage, and without remarks, because
+// programs read this cell.
+func changeInPercent(c trial.AutoscalerChange) string {
+	c.Values = lists.Map(c.Values, func(v trial.ChangedValue) trial.ChangedValue {
+		v = v.AsPercentage()
+		v.SameLoad = false
+		return v
+	})
+	return ChangeText(c)
+}
+
+// absoluteTargets returns the absolute targets that replace percentages, like "ScaledObject web: CPU target 700m".
+func absoluteTargets(p trial.Proposal) []string {
+	var targets []string
+	for _, c := range p.Autoscalers {
+		for _, v := range lists.Map(c.Values, trial.ChangedValue.AsAbsolute) {
+			if v.IsAbsolute() {
+				targets = append(targets, Clean(c.Kind+" "+c.Name+": "+v.Name+" "+v.To))
+			}
+		}
+	}
+	return targets
 }
 
 // risksOf are those that the workload runs today, and the conflicts that its new values would bring.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -119,7 +120,7 @@ func changesTable(r Run) document.Table {
 	}
 	for _, c := range result.Autoscalers {
 		t.Head[0] = "For"
-		for _, v := range c.Values {
+		for _, v := range lists.Map(c.Values, trial.ChangedValue.AsAbsolute) {
 			add(shortKind(c.Kind)+" "+c.Name, v.Name, cmp.Or(v.From, notSet), v.To, whyChanged(v))
 			t.Essential()
 		}

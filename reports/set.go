@@ -9,6 +9,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -16,7 +17,7 @@ import (
 // ChangeText is like "HorizontalPodAutoscaler web: CPU target in % 99 → 79".
 func ChangeText(c trial.AutoscalerChange) string {
 	var values []string
-	for _, v := range c.Values {
+	for _, v := range lists.Map(c.Values, trial.ChangedValue.AsAbsolute) {
 		text := v.Name + " " + v.From + " → " + v.To
 		if v.From == "" {
 			text = v.Name + " " + v.To

@@ -47,8 +47,8 @@ func TestAHalfAppliedResultGetsItsTarget(t *testing.T) {
 func TestARaisedTargetBecomesAbsolute(t *testing.T) {
 	change := Fit(requesting(1000, 80), keepingPoint(530)).Changes[0]
 	want := trial.ChangedValue{
-		Name: "CPU target", Field: "spec.metrics[0].resource.target.averageValue",
-		From: "80%", To: "800m", Percent: "151", SameLoad: true,
+		Name: "CPU target in %", Field: "spec.metrics[0].resource.target.averageUtilization", From: "80", To: "151",
+		AbsoluteField: "spec.metrics[0].resource.target.averageValue", AbsoluteTo: "800m", SameLoad: true,
 	}
 	if change.Values[0] != want || !strings.Contains(change.Patch, "type: AverageValue") ||
 		strings.Contains(change.Patch, "tilization") {
@@ -58,7 +58,7 @@ func TestARaisedTargetBecomesAbsolute(t *testing.T) {
 
 func TestALoweredTargetStaysAPercentage(t *testing.T) {
 	got := Fit(requesting(500, 240), keepingPoint(1000)).Changes[0].Values[0]
-	if got.To != "120" || got.Percent != "" || !got.SameLoad {
+	if got.To != "120" || got.IsAbsolute() || !got.SameLoad {
 		t.Errorf("%+v", got)
 	}
 }

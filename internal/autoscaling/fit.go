@@ -96,19 +96,21 @@ func (v view) fitHPA(h HPA) (HPA, trial.AutoscalerChange) {
 		fitted := v.fitMetric(h, m)
 		actsEarlier = actsEarlier || v.pointOf(v.after, fitted)+1 < v.pointOf(v.before, m)
 		if fitted.Utilization != m.Utilization || fitted.Average != m.Average {
-			value := trial.ChangedValue{Name: m.Resource.Name() + " target", From: m.value()}
-			value.SameLoad = v.actsAsToday(m, fitted)
-			if v.wouldScaleIn(h, m, fitted) {
-				value.From += "%"
-				value.Percent = fitted.value()
-				fitted = v.absolute(h, m, fitted)
-			} else if m.Target == Utilization {
+			value := trial.ChangedValue{Name: m.Resource.Name() + " target", From: m.value(), To: fitted.value()}
+			if m.Target == Utilization {
 				value.Name += " in %"
+			}
+			value.SameLoad = v.actsAsToday(m, fitted)
+			value.Field = h.fieldOf(i)
+			if v.wouldScaleIn(h, m, fitted) {
+				fitted = v.absolute(h, m, fitted)
 			}
 			fitted.Written = fitted.write(h.Kind)
 			h.Metrics[i] = fitted
-			value.Field = h.fieldOf(i)
-			value.To = fitted.value()
+			if fitted.Target != m.Target {
+				value.AbsoluteField = h.fieldOf(i)
+				value.AbsoluteTo = fitted.value()
+			}
 			values = append(values, value)
 		}
 	}

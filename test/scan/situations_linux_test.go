@@ -53,10 +53,10 @@ func autoscaled() map[string]situation {
 	onMemory.Today = requesting(1000, 1024, 2048)
 	return map[string]situation{
 		"hpa-cpu": {Workload: past.Workload{Pods: quiet, Targets: onCPU}, // 151% of 530m are the 800m of today
-			want: [3]int64{530, 300, 1024}, says: []string{`"to":"800m"`, `"percent":"151"`}},
-		"hpa-memory": {Workload: onMemory, want: [3]int64{210, 300, 2048}, says: []string{`"percent":"274"`}},
+			want: [3]int64{530, 300, 1024}, says: []string{`"absolute_to":"800m"`, `"to":"151"`}},
+		"hpa-memory": {Workload: onMemory, want: [3]int64{210, 300, 2048}, says: []string{`"to":"274"`}},
 		"hpa-lowest": {Workload: onMemory, lowest: true, want: [3]int64{210, 300, 1040},
-			says: []string{`"percent":"274"`}},
+			says: []string{`"to":"274"`}},
 		"hpa-asleep": {Workload: past.Workload{Pods: quiet, Targets: onCPU, Today: requesting(0, 512, 1024)},
 			want: [3]int64{0, 300, 1024}, says: []string{"would begin to act"}},
 		"vpa": {Workload: past.Workload{Pods: quiet, VPA: "2"},

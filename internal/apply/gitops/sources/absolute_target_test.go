@@ -11,7 +11,9 @@ import (
 func absoluteTarget(kind, field, patch string) func(*Want) {
 	return func(w *Want) {
 		w.Limits = nil
-		value := trial.ChangedValue{Name: "CPU target", Field: field, From: "50%", To: "500m", Percent: "151"}
+		value := trial.ChangedValue{Name: "CPU target in %", From: "50", To: "151", AbsoluteTo: "500m"}
+		value.AbsoluteField = field
+		value.Field = strings.Replace(field, "averageValue", "averageUtilization", 1)
 		value.SameLoad = true
 		w.Autoscalers = []trial.AutoscalerChange{{Kind: kind, Name: "web", Patch: patch}}
 		w.Autoscalers[0].Values = []trial.ChangedValue{value}

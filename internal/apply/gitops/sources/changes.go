@@ -256,8 +256,8 @@ func (c *changer) changeAutoscaler(scaler trial.AutoscalerChange) error {
 		return fmt.Errorf("the report has no valid patch for %s %s", scaler.Kind, scaler.Name)
 	}
 	for _, v := range scaler.Values {
-		if v.Percent != "" {
-			v = c.makeAbsolute(scaler, v, patch[0])
+		if v.IsAbsolute() {
+			v = c.makeAbsolute(scaler, v.AsAbsolute(), patch[0])
 		}
 		name := scaler.Kind + " " + scaler.Name + " " + v.Name
 		to, err := yamledit.Read([]byte(v.To))
