@@ -80,12 +80,14 @@ func (s *search) setField(e edits, c change) (edits, error) {
 	return s.firstProven(e, []change{c}, ways)
 }
 
-// firstProven returns the edits of the first way that makes the changes and leaves other roots alone. A way from which a chart
-// derives other fields is second best. It does not go around an encrypted file.
+// firstProven returns the edits of the first way that makes the changes and leaves other roots alone. If the chart
+// derives other fields from every way, the way with the fewest such fields wins. So a chart that drops its preset when
+// one value is set gets all values, and keeps its limits. firstProven does not go around an encrypted file.
 func (s *search) firstProven(e edits, changes []change, ways []way) (second edits, failure error) {
 	if s.isDraft {
 		return s.firstLikely(e, changes[0].of.root, ways)
 	}
+	fewest := 0
 	for _, try := range ways {
 		var derived []difference
 		next, err := try()
@@ -95,8 +97,9 @@ func (s *search) firstProven(e edits, changes []change, ways []way) (second edit
 		switch {
 		case err == nil && len(derived) == 0, s.ctx.Err() != nil, errors.Is(err, errIsEncrypted):
 			return next, cmp.Or(s.ctx.Err(), err)
-		case err == nil && second == nil:
+		case err == nil && (second == nil || s.countRefused(derived) < fewest):
 			second = next
+			fewest = s.countRefused(derived)
 		}
 		failure = cmp.Or(failure, err)
 	}
@@ -104,4 +107,10 @@ func (s *search) firstProven(e edits, changes []change, ways []way) (second edit
 		return second, nil
 	}
 	return nil, cmp.Or(failure, errNoKey)
+}
+
+// countRefused returns how many of the derived fields the user would have to allow. The resources of an init container
+// only get a warning.
+func (s *search) countRefused(derived []difference) int {
+	return len(slices.DeleteFunc(slices.Clone(derived), s.inInitContainer))
 }
