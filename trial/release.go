@@ -8,6 +8,11 @@ type Release struct {
 	// Values and HelmRelease are the files of values and the name with which a chart was rendered.
 	Values      []string `json:"values,omitempty"`
 	HelmRelease string   `json:"helm_release,omitempty"`
+	// Set has the values of --set and --set-string, in the order in which Helm takes them.
+	Set []HelmValue `json:"set,omitempty"`
+	// KubeVersion and APIVersions are what the chart was told about the cluster.
+	KubeVersion string   `json:"kube_version,omitempty"`
+	APIVersions []string `json:"api_versions,omitempty"`
 	// Namespace is the namespace that the manifests name, if the test ran in another one.
 	Namespace string `json:"namespace,omitempty"`
 	// Replaced has the images that --set-image replaced, by the names of their containers.
@@ -18,6 +23,17 @@ type Release struct {
 	New bool `json:"new_service"`
 	// ProductionHistory is true if the test read a day of production's history.
 	ProductionHistory bool `json:"production_history"`
+}
+
+// HelmValue is one KEY=VALUE of Helm's --set or --set-string.
+type HelmValue struct {
+	// Key and Value are written as on Helm's command line, with their backslashes.
+	Key   string `json:"key"`
+	Value string `json:"value,omitempty"`
+	// AsString is true for --set-string.
+	AsString bool `json:"as_string,omitempty"`
+	// Secret is true if the value may be a password. A stored file then has no Value.
+	Secret bool `json:"secret,omitempty"`
 }
 
 // MayLower reports whether the test knows enough of production to lower the values in the manifests. The cluster of

@@ -92,6 +92,7 @@ Exit codes: 0 changed, or nothing to change · 1 the new Pods failed, and it was
 			"heap (may outgrow the memory limit), untested (values without a load test). "+
 			"With --to: derived (the chart computes other fields from the resources), "+
 			"readers (a tool such as Jsonnet may read the edited file), generated (a build writes the edited file), "+
+			"ignored (Git ignores the edited file), "+
 			"declined (reverted before, or in a closed pull request), below-test (less than a load test has confirmed), "+
 			"early (a request falls on less than a week of history, or within four weeks of a raise)")
 	c.Flags().BoolVar(&wait, "wait", true, "follow the rollout, and undo it if it fails")

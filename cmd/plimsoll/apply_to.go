@@ -30,12 +30,17 @@ func registerApplyTo(flags *pflag.FlagSet, to *gitops.Config) {
 		"with --branch: change only this `number` of workloads, first those at risk, then those that save most")
 	flags.StringVar(&to.Chart, "chart", "", "with --to: the `folder` of the Helm chart, if the checkout does not have it")
 	flags.StringArrayVar(&to.Values, "values", nil, "with --to: a `file` of Helm values; can be repeated")
+	flags.StringArrayVar(&to.SetFlags.Set, "set", nil,
+		"with --to: a Helm value as `KEY=VALUE`, beside those that the test got; can be repeated")
+	flags.StringArrayVar(&to.SetFlags.SetString, "set-string", nil,
+		"with --to: like --set, but the value in `KEY=VALUE` stays a string")
 	flags.StringVar(&to.Release, "release", "", "with --to: the `name` of the Helm release, if it can't be derived from the workload's name")
 }
 
 // checkApplyTo refuses flags that would have no effect: above all --dry-run on a cluster.
 func checkApplyTo(c *cobra.Command, to gitops.Config, args []string) error {
-	for _, name := range []string{"to", "dry-run", "pull-request", "branch", "max-changes", "chart", "values", "release"} {
+	for _, name := range []string{"to", "dry-run", "pull-request", "branch", "max-changes", "chart", "values", "set",
+		"set-string", "release"} {
 		if c.Flags().Changed(name) && to.Path == "" {
 			return fmt.Errorf("--%s needs --to with a folder", name)
 		}

@@ -30,6 +30,7 @@ const (
 	AllowDerived   = "derived"
 	AllowReaders   = "readers"
 	AllowGenerated = "generated"
+	AllowIgnored   = "ignored"
 	AllowDeclined  = "declined"
 	AllowEarly     = "early"
 )
@@ -37,7 +38,7 @@ const (
 // CheckAllowed refuses a word that is none of these.
 func CheckAllowed(words []string) error {
 	known := []string{AllowCluster, AllowImage, AllowAge, AllowResources, AllowAutoscalers, AllowHeap, AllowUntested,
-		AllowDerived, AllowReaders, AllowGenerated, AllowDeclined, AllowBelowTest, AllowEarly}
+		AllowDerived, AllowReaders, AllowGenerated, AllowIgnored, AllowDeclined, AllowBelowTest, AllowEarly}
 	for _, word := range words {
 		if word != "" && !slices.Contains(known, word) {
 			return fault.BadInput(fmt.Errorf("--allow: %q given; allowed: %s", word, strings.Join(known, ", ")))

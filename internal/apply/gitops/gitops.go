@@ -24,6 +24,8 @@ const DefaultNoise = 10
 type Config struct {
 	// Where is as the user typed it, without Root, Remotes and Branch.
 	sources.Where
+	// SetFlags add to the values that the test of a chart got with --set, and override them.
+	SetFlags sources.SetFlags
 	// Namespace replaces that of the reports. Without the word "cluster" in Allow, values there only rise.
 	Namespace string
 	Allow     []string
@@ -80,8 +82,10 @@ func Apply(ctx context.Context, c Config, paths []string, untested ...trial.Prop
 		c.Say("warning: " + apply.UntestedWarning)
 	}
 	if len(all) == 1 {
-		c.Where = narrowed(c.Where, all[0].report.Goal.Release)
+		release := all[0].report.Goal.Release
+		c.Where = renderedAsTested(narrowed(c.Where, release), release)
 	}
+	c.Unseen = c.unseenValues(ctx)
 	if !c.PullRequest && c.OneBranch == "" {
 		if c.memory, err = checkout.rememberHead(ctx); err != nil {
 			c.Say("warning: earlier tests and reverts are not known: " + err.Error())
@@ -209,6 +213,9 @@ func markNamesakes(all []change) error {
 }
 
 func (c *Config) resolve() (err error) {
+	if c.Set, err = c.SetFlags.Parse(); err != nil {
+		return err
+	}
 	c.Where, err = c.Resolved()
 	return err
 }
@@ -268,7 +275,11 @@ func (c Config) edit(ctx context.Context, r change) error {
 	if err := e.Write(c.Root); err != nil {
 		return err
 	}
-	c.Say("Changed " + strings.Join(paths(e), ", ") + ". Review the change, and commit it.")
+	next := "Review the change, and commit it."
+	if ignored := c.ignoredAmong(ctx, paths(e)); len(ignored) > 0 {
+		next = "Git ignores " + strings.Join(ignored, ", ") + ", so no diff shows that change."
+	}
+	c.Say("Changed " + strings.Join(paths(e), ", ") + ". " + next)
 	c.recordInCheckout(r.records())
 	return nil
 }

@@ -135,6 +135,9 @@ func (p *past) lastOther(ctx context.Context, since time.Time, want sources.Want
 // movedTo returns where for a copy of its checkout in the folder root.
 func movedTo(root string, where sources.Where) sources.Where {
 	move := func(path string) string {
+		if slices.Contains(where.Unseen, path) { // no commit has this file
+			return path
+		}
 		if below, err := filepath.Rel(where.Root, path); err == nil && filepath.IsLocal(below) {
 			return filepath.Join(root, below)
 		}

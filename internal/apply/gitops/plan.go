@@ -61,6 +61,9 @@ func (c Config) plan(ctx context.Context, r *result) (sources.Edit, error) {
 	if err == nil && !slices.Contains(c.Allow, apply.AllowGenerated) {
 		err = c.checkGenerated(r.want, e)
 	}
+	if err == nil {
+		err = c.checkIgnored(ctx, e)
+	}
 	if err != nil {
 		return e, err
 	}

@@ -31,6 +31,27 @@ func narrowed(where sources.Where, release *trial.Release) sources.Where {
 	return where.InChart()
 }
 
+// renderedAsTested returns where with what the test has told Helm beside the files. The user's own --set comes last, and
+// so wins. A secret value was not stored, so a placeholder stands for it unless the user gives it again.
+func renderedAsTested(where sources.Where, release *trial.Release) sources.Where {
+	if release == nil {
+		return where
+	}
+	where.KubeVersion = release.KubeVersion
+	where.APIVersions = release.APIVersions
+	var stored []trial.HelmValue
+	for _, v := range release.Set {
+		if v.Secret {
+			v.Value = sources.UnknownValue
+		}
+		if !slices.ContainsFunc(where.Set, func(given trial.HelmValue) bool { return given.Key == v.Key }) {
+			stored = append(stored, v)
+		}
+	}
+	where.Set = append(stored, where.Set...)
+	return where
+}
+
 // findEdit returns the edit that gives a workload its values.
 type findEdit func(context.Context, sources.Want) (sources.Edit, error)
 

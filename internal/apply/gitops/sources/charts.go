@@ -143,7 +143,7 @@ func (s *search) fetch(c *release, made *chartCopy, to string, depth int) error 
 	from := s.folderOf(c)
 	if from == "" {
 		if err := s.pullOnce(c.remote, to); err != nil {
-			return fmt.Errorf("the chart %s: %w; give a copy of it with --chart", c.remote.name, err)
+			return fmt.Errorf("the chart %s: %w; %s", c.remote.name, err, s.pullAdvice(depth > 0))
 		}
 		return nil
 	}
@@ -164,6 +164,17 @@ func (s *search) fetch(c *release, made *chartCopy, to string, depth int) error 
 		}
 	}
 	return nil
+}
+
+// pullAdvice returns what the user of the running command can do about a chart that "helm pull" can't get.
+func (s *search) pullAdvice(isDependency bool) string {
+	switch {
+	case !s.isForTest:
+		return "give a copy of it with --chart"
+	case isDependency:
+		return `run "helm dependency build" in the chart that needs it, or put a copy into that chart's folder charts/`
+	}
+	return "download it, and name its folder in place of the manifests, with its --values"
 }
 
 // pulledChart is the folder of a remote chart, or why there is none.

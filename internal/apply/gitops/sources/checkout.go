@@ -192,6 +192,9 @@ func exists(path string) bool    { _, err := os.Stat(path); return err == nil }
 func isChart(dir string) bool    { return exists(filepath.Join(dir, "Chart.yaml")) }
 func isCheckout(dir string) bool { return exists(filepath.Join(dir, ".git")) }
 
+// IsInCheckout reports whether path lies in a Git checkout.
+func IsInCheckout(path string) bool { return isCheckout(RootOf(path)) }
+
 // RootOf is the Git checkout that path lies in, or else its folder.
 func RootOf(path string) string {
 	if info, err := os.Stat(path); err == nil && !info.IsDir() {

@@ -20,6 +20,8 @@ type Rendered struct {
 	YAML []byte
 	// HelmRelease is the name under which a chart was rendered; it is empty for all other places.
 	HelmRelease string
+	// Chart is the name in the Chart.yaml of that chart.
+	Chart string
 }
 
 // InChart returns w with the chart at w.Path as its chart, installed with w.Values or else with the chart's own values.
@@ -50,6 +52,7 @@ func Render(ctx context.Context, where Where, want Want) ([]Rendered, error) {
 	if err != nil {
 		return nil, err
 	}
+	s.isForTest = true
 	s.findRoots()
 	var all []Rendered
 	var broken []error
@@ -97,9 +100,14 @@ func (s *search) renderedOf(r *root, objects []object) Rendered {
 	}
 	if r.guessed() {
 		rendered.HelmRelease = r.chart.name
+		documents, _ := edits(nil).documents(filepath.Join(r.chart.folder, "Chart.yaml")) // Helm has read it
+		rendered.Chart = word(first(documents), "name")
 	}
 	return rendered
 }
+
+// ProgramOf returns the name of an image without its registry, folders, tag and digest.
+func ProgramOf(image string) string { return program(image) }
 
 // IsRendered reports whether path is a chart or a Kustomize overlay, or the file that makes its folder one.
 func IsRendered(path string) bool {

@@ -163,10 +163,7 @@ func (r *root) opaque() bool {
 
 // asked is true of a root that lies where the user said, reads a file there, or is declared there.
 func (s *search) asked(r *root) bool {
-	to := s.where.Path
-	if n := len(s.where.Values); n > 0 {
-		to = s.where.Values[n-1]
-	}
+	to := s.where.editedPath()
 	if to == s.folder {
 		return true
 	}

@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/yamledit"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // release is a chart with its values.
@@ -30,6 +31,8 @@ type release struct {
 	// flags are for "helm template"; after are Flux's postRenderers.
 	flags []string
 	after []any
+	// set are the values of the user's --set and --set-string, which override all layers.
+	set []trial.HelmValue
 }
 
 // layer is a file of values, or a field of an object that has values. It has both if a generator makes the field from the file.
@@ -42,6 +45,8 @@ type layer struct {
 	// key is set if the layer is the one value that "--set" gives this key; asText stands for "--set-string".
 	key                        string
 	asText, optional, readOnly bool
+	// unseen is true for a file that Git does not see.
+	unseen bool
 }
 
 // held is the field of the holder; a string stays a string.
@@ -97,8 +102,22 @@ func capabilities(options any) (flags []string) {
 	return flags
 }
 
+// capabilityFlags returns the flags that tell a chart the version and the APIs of the test's cluster.
+func (w Where) capabilityFlags() (flags []string) {
+	const perFlag = 100 // systems limit the length of one argument, and of all together
+	for versions := range slices.Chunk(w.APIVersions, perFlag) {
+		flags = append(flags, "--api-versions="+strings.Join(versions, ","))
+	}
+	if w.KubeVersion != "" {
+		flags = append(flags, "--kube-version="+w.KubeVersion)
+	}
+	return flags
+}
+
 // valuesTemplate makes a chart tell its values, with those of its subcharts and all layers merged.
 const valuesTemplate = "apiVersion: v1\nkind: PlimsollValues\nmetadata: {name: values}\njson: {{ toJson .Values | toJson }}\n"
+
+var errNoHelm = errors.New("helm is not in the PATH; install it")
 
 func (s *search) runHelm(args ...string) ([]byte, error) {
 	command := exec.CommandContext(s.ctx, "helm", args...)
@@ -106,7 +125,7 @@ func (s *search) runHelm(args ...string) ([]byte, error) {
 	command.Stderr = &problems
 	out, err := command.Output()
 	if errors.Is(err, exec.ErrNotFound) {
-		return nil, errors.New("helm is not in the PATH; install it")
+		return nil, errNoHelm
 	}
 	if err != nil {
 		why, _, _ := strings.Cut(problems.String(), "\n\nUse --debug")
@@ -155,7 +174,7 @@ func (s *search) templateAnew(r *root, e edits, markers any) (objects []object, 
 		}
 	}
 	if err != nil {
-		return nil, nil, err
+		return nil, nil, withSetAdvice(r, err)
 	}
 	documents, err := yamledit.Read(out)
 	for _, o := range objectsIn("", documents) {
@@ -193,13 +212,13 @@ func (s *search) valueFlags(c *release, chart string, e edits, markers any) (arg
 			args = append(args, "--values="+file)
 		}
 	}
-	return args, nil
+	return append(args, setFlags(c.set, markers != nil)...), nil
 }
 
 // argument is what follows the key of a layer in "--set".
 func (l layer) argument() string {
 	if l.holder.value == nil {
-		return "not-known"
+		return UnknownValue
 	}
 	value := text(l.path.Get(l.holder.value))
 	if strings.HasPrefix(value, "{") {
@@ -219,11 +238,27 @@ func (s *search) contentOf(l layer, chart string, e edits) ([]byte, error) {
 	}
 	content, err := e.read(s.real(l.file))
 	if encrypted(content) {
-		return nil, errEncrypted(s.name(l.file))
+		return nil, s.errEncryptedValues(l.file)
 	}
 	return content, err
 }
 
+// errEncryptedValues returns the refusal of an encrypted file of values, with a remedy for the running command.
+func (s *search) errEncryptedValues(file string) error {
+	switch name := s.name(file); {
+	case slices.Contains(s.where.Values, file):
+		return fmt.Errorf("%s %w; decrypt it into a file that Git ignores, and give that file to --values",
+			name, errIsEncrypted)
+	case s.isForTest:
+		return fmt.Errorf("%s %w; decrypt it, and name the chart's folder with that file in --values",
+			name, errIsEncrypted)
+	default:
+		return errEncrypted(name)
+	}
+}
+
 func (c *release) hasValues() bool {
-	return slices.ContainsFunc(c.layers, func(l layer) bool { return l.key == "" && (l.file != "" || l.held() != nil) })
+	return slices.ContainsFunc(c.layers, func(l layer) bool {
+		return l.key == "" && !l.unseen && (l.file != "" || l.held() != nil)
+	})
 }

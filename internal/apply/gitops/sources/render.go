@@ -48,7 +48,7 @@ func (s *search) inputs(r *root, e edits) digest {
 		all = append(all, r.overlay.added, r.overlay.variables, r.overlay.unsure)
 	}
 	if c := r.chart; c != nil {
-		all = append(all, c.name, s.folderOf(c), c.remote, c.flags, c.after, c.noDefaults)
+		all = append(all, c.name, s.folderOf(c), c.remote, c.flags, c.after, c.noDefaults, c.set)
 		for _, l := range c.layers {
 			all = append(all, l.file, l.key, l.asText, l.held())
 		}

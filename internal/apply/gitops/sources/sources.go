@@ -54,6 +54,12 @@ type Where struct {
 	Chart   string
 	Values  []string
 	Release string
+	// Unseen are those of Values that Git does not see, such as a file of passwords. They are read, and never edited.
+	Unseen []string
+	// Set, KubeVersion and APIVersions are what Helm is told beside the files, as in trial.Release. All are optional.
+	Set         []trial.HelmValue
+	KubeVersion string
+	APIVersions []string
 	// Remotes are the addresses of the repository, and Branch gets the edit. Both are optional.
 	Remotes []string
 	Branch  string
@@ -121,6 +127,8 @@ type search struct {
 	// isDraft: nothing is rendered with edits. drafted are then those of the batch, with its own.
 	isDraft bool
 	drafted edits
+	// isForTest is true for Render, whose errors need advice that check and tune can follow.
+	isForTest bool
 
 	// roots are all of the checkout, each before those below it.
 	roots []*root
@@ -185,7 +193,7 @@ func (s *search) plan(edit *Edit) error {
 	}
 	e, err := write(edit, steps)
 	if err != nil {
-		return err
+		return s.withUncommitted(err)
 	}
 	for _, c := range s.intended {
 		from, to := yamledit.Difference(text(c.old), text(c.value)) // other options in the same text may be secret

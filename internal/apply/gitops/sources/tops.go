@@ -50,9 +50,14 @@ const anyRelease = "plimsollrelease"
 
 func (s *search) chartTop(chart string, files ...string) *root {
 	c := &release{name: cmp.Or(s.where.Release, anyRelease), folder: chart}
-	path := filepath.Join(chart, "values.yaml")
-	for i, file := range files { // nothing tells who else installs with the earlier files
-		path, c.layers = file, append(c.layers, layer{file: file, readOnly: i < len(files)-1})
+	if s.where.Chart == "" || s.where.Chart == chart {
+		c.set = s.where.Set
+		c.flags = s.where.capabilityFlags()
+	}
+	path := cmp.Or(s.where.lastSeen(files), filepath.Join(chart, "values.yaml"))
+	for _, file := range files { // nothing tells who else installs with the earlier files
+		unseen := slices.Contains(s.where.Unseen, file)
+		c.layers = append(c.layers, layer{file: file, readOnly: file != path, unseen: unseen})
 	}
 	r := topAt(path)
 	r.address, r.namespace = fmt.Sprintf("%s for %x", path, chart), s.want.Namespace
@@ -86,6 +91,7 @@ func (s *search) chartTops(used map[string]bool) (all []*root) {
 			}
 		}
 		switch {
+		case len(given) > 0 && s.where.Chart == chart && s.where.lastSeen(given) == "": // the first top edits defaults
 		case len(given) > 0 && s.where.Chart == "" && (len(charts) == 1 || s.fits(given[len(given)-1], chart)):
 			all = append(all, s.chartTop(chart, given...))
 		case alone || s.where.Path == defaults || slices.Equal(s.where.Values, []string{defaults}):
@@ -105,6 +111,25 @@ func (s *search) givenValues() []string {
 		return files[1:]
 	}
 	return files
+}
+
+// lastSeen returns the last of the files of values that Git sees, or "" if there is none.
+func (w Where) lastSeen(files []string) string {
+	for _, file := range slices.Backward(files) {
+		if !slices.Contains(w.Unseen, file) {
+			return file
+		}
+	}
+	return ""
+}
+
+// editedPath returns the file of values that the user's flags choose for the edit, and else w.Path.
+func (w Where) editedPath() string {
+	file := w.lastSeen(w.Values)
+	if file == "" && len(w.Values) > 0 && w.Chart != "" {
+		return filepath.Join(w.Chart, "values.yaml")
+	}
+	return cmp.Or(file, w.Path)
 }
 
 func isDefaults(file string) bool {

@@ -1,0 +1,110 @@
+package sources
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/plimsoll/plimsoll/test/chart"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+func TestSetFlagsAreSplitAsHelmSplitsThem(t *testing.T) {
+	got, err := SetFlags{
+		Set: []string{`tag=3,hosts={a,b},note=x\,y=z,`, `auth.enabled=true,auth.password=hunter2`,
+			`labels.a\.b/c=`, "url=postgres://app:hunter2@db/shop"},
+		SetString: []string{"build=007"},
+	}.Parse()
+	want := []trial.HelmValue{
+		{Key: "tag", Value: "3"}, {Key: "hosts", Value: "{a,b}"}, {Key: "note", Value: `x\,y=z`},
+		{Key: "auth.enabled", Value: "true"}, {Key: "auth.password", Value: "hunter2", Secret: true},
+		{Key: `labels.a\.b/c`}, {Key: "url", Value: "postgres://app:hunter2@db/shop", Secret: true},
+		{Key: "build", Value: "007", AsString: true},
+	}
+	if err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %+v, %v\nwant %+v", got, err, want)
+	}
+	for _, text := range []string{"hunter2", "=hunter2", "password=a,hunter2", "a=1,,b=hunter2"} {
+		if _, err := (SetFlags{Set: []string{text}}).Parse(); err == nil || strings.Contains(err.Error(), "hunter2") {
+			t.Errorf("%s: want an error without the text, got %v", text, err)
+		}
+	}
+}
+
+// FuzzSetFlags checks that each parsed value means the same when it is given alone, as it is to Helm.
+func FuzzSetFlags(f *testing.F) {
+	for _, seed := range []string{`a=1,b={c,d},e=f\,g`, `a\`, `a={`, `a=b\`, "a[0].b=c"} {
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		all, _ := SetFlags{Set: []string{text}}.Parse()
+		for _, v := range all {
+			again, err := SetFlags{Set: []string{v.Key + "=" + v.Value}}.Parse()
+			if err != nil || !slices.Equal(again, []trial.HelmValue{v}) {
+				t.Errorf("%+v of %q is read again as %+v, %v", v, text, again, err)
+			}
+		}
+	})
+}
+
+// chartWith returns the place of a chart with one template. more are the names and contents of further files.
+func chartWith(t *testing.T, template string, more ...string) Where {
+	root := checkoutOf(t, with(files{"chart/Chart.yaml": aChart["chart/Chart.yaml"], "chart/templates/web.yaml": template,
+		"chart/values.yaml": "resources: {}\n"}, more...))
+	return Where{Root: root, Path: filepath.Join(root, "chart"), Release: "web"}.InChart()
+}
+
+const sizedByValues = web + "        resources: {{ toJson .Values.resources }}\n"
+
+func TestAChartThatDropsItsPresetKeepsItsLimits(t *testing.T) {
+	chart.NeedHelm(t)
+	const preset = "        resources: {{ if .Values.resources }}{{ toJson .Values.resources }}{{ else }}" +
+		"{requests: {cpu: 500m, memory: 1Gi}, limits: {cpu: 750m, memory: 1Gi}}{{ end }}\n"
+	for others, refused := range map[string]bool{
+		"      initContainers:\n      - name: prepare\n": false,
+		"      - name: proxy\n":                          true,
+	} {
+		e, err := Plan(t.Context(), memory(), chartWith(t, web+preset+others+"        image: web:1\n"+preset))
+		derived := strings.Join(e.Derived, "\n")
+		if err != nil || !strings.Contains(e.Diff(), "750m") || strings.Contains(derived, "none") ||
+			(derived != "") != refused {
+			t.Errorf("with %q: %v\n%s\nderived: %s", others, err, e.Diff(), derived)
+		}
+	}
+}
+
+func TestAnEditIsProvenWithTheValuesOfSet(t *testing.T) {
+	chart.NeedHelm(t)
+	where := chartWith(t, strings.Replace(sizedByValues, "web:1", `web:{{ required "no tag" .Values.tag }}`, 1))
+	if _, err := Plan(t.Context(), memory(), where); err == nil || !strings.Contains(err.Error(), "--set KEY=VALUE") {
+		t.Errorf("without the tag: %v", err)
+	}
+	where.Set = []trial.HelmValue{{Key: "tag", Value: "007", AsString: true}}
+	if e, err := Plan(t.Context(), memory(), where); err != nil || e.Containers[0].Image != "web:007" {
+		t.Errorf("with the tag: %v, %+v", err, e.Containers)
+	}
+	where.Set = append(where.Set, trial.HelmValue{Key: "resources.limits.memory", Value: "1Gi"})
+	_, err := Plan(t.Context(), memory(), where)
+	if err == nil || !strings.Contains(err.Error(), "--set resources.limits.memory") {
+		t.Errorf("with a limit that no file can override: %v", err)
+	}
+}
+
+func TestRefusalsOfAChartGiveAdviceForATest(t *testing.T) {
+	chart.NeedHelm(t)
+	encrypted := chartWith(t, web, "private.yaml", "token: ENC[AES256_GCM,data:abcd]\n")
+	encrypted.Values = []string{filepath.Join(encrypted.Root, "private.yaml")}
+	unbuilt := chartWith(t, web, "chart/Chart.yaml",
+		aChart["chart/Chart.yaml"]+"dependencies: [{name: store, version: 1.0.0, repository: '@not-added'}]\n")
+	telling := chartWith(t, `{{ fail .Values.password }}`)
+	telling.Set = []trial.HelmValue{{Key: "password", Value: "hunter2", Secret: true}}
+	for advice, where := range map[string]Where{
+		"decrypt it": encrypted, "helm dependency build": unbuilt, "(hidden)": telling,
+	} {
+		_, err := Render(t.Context(), where, Want{})
+		if err == nil || !strings.Contains(err.Error(), advice) || strings.Contains(err.Error(), "--chart") {
+			t.Errorf("want %q, and no flag of apply: %v", advice, err)
+		}
+	}
+}
