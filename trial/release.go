@@ -3,8 +3,11 @@ package trial
 // Release describes a version that was tested before it was deployed: a workload from manifests, a workload with
 // other images, or both.
 type Release struct {
-	// Manifests is the file or folder as the user named it, or "-". It is absent if only the images were replaced.
+	// Manifests is the file or folder that has the workload, or "-" for a pipe. It is absent if only the images were
+	// replaced.
 	Manifests string `json:"manifests,omitempty"`
+	// AllManifests are all files and folders that the user named. It is absent unless there were several.
+	AllManifests []string `json:"all_manifests,omitempty"`
 	// Values and HelmRelease are the files of values and the name with which a chart was rendered.
 	Values      []string `json:"values,omitempty"`
 	HelmRelease string   `json:"helm_release,omitempty"`

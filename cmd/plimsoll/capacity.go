@@ -13,6 +13,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/arguments"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -40,8 +41,8 @@ Exits 1 if even the lowest rate fails, and 3 if the capacity could not be measur
   plimsoll capacity -f scenarios.yaml --slo 'p99 < 100ms'
   plimsoll capacity http://127.0.0.1:8080/ --max-rate 1000/s`,
 		Args: cobra.MaximumNArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			err := cmp.Or(o.complete(&config.Config, args), parseRate("--max-rate", maxRate, &config.MaxRate), parseRate("--peak", peak, &config.Peak))
+		RunE: func(c *cobra.Command, _ []string) error {
+			err := cmp.Or(o.complete(&config.Config), parseRate("--max-rate", maxRate, &config.MaxRate), parseRate("--peak", peak, &config.Peak))
 			if err != nil {
 				return err
 			}
@@ -61,6 +62,7 @@ Exits 1 if even the lowest rate fails, and 3 if the capacity could not be measur
 	f.DurationVar(&config.MaxTime, "max-time", session.DefaultCapacityTime, "time limit for all trials")
 	c.Long += dockerHelp
 	takeDocker(c, &config.Config)
+	a.takeArguments(c, &o, &config.Config, arguments.TestOne)
 	shortenHelp(c, "file", "path", "rate", "slo", "output", "max-time", "max-rate", "peak", "zones", "dry-run", "yes")
 	return c
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/arguments"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/fleet"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
@@ -39,9 +40,9 @@ production needs more than the test.`,
   plimsoll check -f scenarios.yaml                                   make a baseline
   plimsoll check -f scenarios.yaml --baseline baseline.json          the stage before production
   plimsoll check -f scenarios.yaml --before ../main/scenarios.yaml   is my branch slower than main?`,
-		Args: cobra.MaximumNArgs(2),
-		RunE: func(c *cobra.Command, args []string) error {
-			if err := o.complete(&config.Config, args); err != nil {
+		Args: cobra.ArbitraryArgs,
+		RunE: func(c *cobra.Command, _ []string) error {
+			if err := o.complete(&config.Config); err != nil {
 				return err
 			}
 			return a.runSession(&o, &config.Config, func(listen event.Listener) (*session.Result, error) {
@@ -63,6 +64,7 @@ production needs more than the test.`,
 	c.Long += dockerHelp
 	takeDocker(c, &config.Config)
 	takeRelease(c, &config.Config)
+	a.takeArguments(c, &o, &config.Config, arguments.TestMany)
 	before(c, func() error {
 		for _, rule := range failOn {
 			if config.FailOnTooLarge = true; rule != string(baseline.TooLarge) {

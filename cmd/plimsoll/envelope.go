@@ -11,6 +11,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/arguments"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/sizing/envelope"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -38,8 +39,8 @@ Exits 1 if the Pods can't reach the peak together, and 3 if no answer was confir
   plimsoll envelope deploy/web --peak 2000/s --resume           continue after Ctrl-C or the budget
   plimsoll envelope -f scenarios.yaml --cpu 250m,500m,1 --max-replicas 4`,
 		Args: cobra.MaximumNArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			err := cmp.Or(o.complete(&config.Config, args), parseRate("--peak", peak, &plan.Peak), parseRate("--max-rate", maxRate, &plan.MaxRate),
+		RunE: func(c *cobra.Command, _ []string) error {
+			err := cmp.Or(o.complete(&config.Config), parseRate("--peak", peak, &plan.Peak), parseRate("--max-rate", maxRate, &plan.MaxRate),
 				parseHeadroom(headroom, &plan.Headroom), parseSizes(sizes, &plan.CPUs))
 			if err != nil {
 				return err
@@ -61,6 +62,7 @@ Exits 1 if the Pods can't reach the peak together, and 3 if no answer was confir
 	f.BoolVar(&config.Resume, "resume", false, "continue the latest envelope run of this scenario file; pass the same flags again")
 	o.register(c, &config.Config, envelopeFormats())
 	f.Lookup("rate").Usage = "the same as --peak: a `rate` over all replicas"
+	a.takeArguments(c, &o, &config.Config, arguments.TestOne)
 	shortenHelp(c, "file", "path", "slo", "output", "max-time", "peak", "cpu", "max-replicas", "resume",
 		"dry-run", "yes")
 	return c

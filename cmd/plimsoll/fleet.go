@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/plimsoll/plimsoll/internal/display/shell"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/fleet"
@@ -43,7 +44,7 @@ func (a *app) takeFleets(c *cobra.Command, o *sessionOptions, each *session.Conf
 		f.BoolVarP(&config.AllNamespaces, "all-namespaces", "A", false, "test the workloads of all namespaces")
 	}
 	c.RunE = func(c *cobra.Command, args []string) error {
-		named := slices.DeleteFunc(append([]string{each.File}, args...), func(name string) bool { return name == "" })
+		named := slices.DeleteFunc(lists.AppendNew([]string{each.File}, args...), func(name string) bool { return name == "" })
 		config.Resume, _ = f.GetBool("resume") // it exists
 		oneRun := each.Docker.Given() || f.Changed("entry") || f.Changed("keep")
 		if config.AllNamespaces && (oneRun || f.Changed("namespace")) {
@@ -55,8 +56,9 @@ func (a *app) takeFleets(c *cobra.Command, o *sessionOptions, each *session.Conf
 			return single(c, nil)
 		}
 		if each.Release.Given() && !f.Changed("entry") {
-			if f.Changed("selector") || config.AllNamespaces || slices.ContainsFunc(named, isFolder) {
-				return usage(errors.New("manifests and --set-image are for one workload; leave out -l, -A and folders"))
+			if f.Changed("selector") || config.AllNamespaces || o.folder != "" {
+				return usage(errors.New("manifests and --set-image are for one workload; leave out -l, -A " +
+					"and folders of scenario files"))
 			}
 			return single(c, args)
 		}
@@ -67,19 +69,19 @@ func (a *app) takeFleets(c *cobra.Command, o *sessionOptions, each *session.Conf
 			return single(c, nil) // a check has nothing to resume, and starts over
 		}
 		selects := f.Changed("selector") || config.WholeNamespace || config.AllNamespaces
-		switch isFleet := slices.ContainsFunc(named, isFolder) || selects; {
+		switch isFleet := o.folder != "" || selects; {
 		case !isFleet && config.Resume && onlyFleetsResume:
 			return usage(errors.New("--resume continues a run of several workloads; name their folder or -l, or leave it out"))
 		case !isFleet:
 			return single(c, args)
 		case f.Changed("selector") && config.Selector == "":
 			return usage(errors.New("--selector is empty; write it like team=shop"))
-		case len(named) > 1 || len(named) == 1 && !isFolder(named[0]):
+		case len(named) > 1 || (len(named) == 1 && o.folder == ""):
 			return usage(fmt.Errorf("%s given; several workloads are named by one folder of scenario files, by -l, or by both", strings.Join(named, " and ")))
 		case len(named) == 1:
 			config.Folder = named[0]
 		}
-		for _, name := range []string{"path", "rate", "baseline", "before", "from", "apply", "clone-volumes"} {
+		for _, name := range flagsForOneWorkload() {
 			if f.Changed(name) {
 				return usage(fmt.Errorf("--%s is for one workload; leave it out, or name one file", name))
 			}
@@ -88,16 +90,16 @@ func (a *app) takeFleets(c *cobra.Command, o *sessionOptions, each *session.Conf
 			config.MaxTime, _ = f.GetDuration("max-time") // it exists
 		}
 		o.outputs.Allowed = slices.Sorted(maps.Keys(a.fleetFormats()))
-		if err := o.complete(each, nil); err != nil {
+		if err := o.complete(each); err != nil {
 			return err
 		}
 		return a.runFleet(o, each, func(listen event.Listener) (*fleet.Result, error) { return run(c.Context(), config, listen) })
 	}
 }
 
-func isFolder(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.IsDir()
+// flagsForOneWorkload returns the flags that a run of several workloads refuses.
+func flagsForOneWorkload() []string {
+	return []string{"path", "rate", "baseline", "before", "from", "apply", "clone-volumes"}
 }
 
 func (a *app) fleetFormats() map[string]func(io.Writer, reports.Fleet) error {

@@ -14,7 +14,9 @@ import (
 	"github.com/plimsoll/plimsoll/internal/input/recorded"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/arguments"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
+	"github.com/plimsoll/plimsoll/internal/session/release"
 	"github.com/plimsoll/plimsoll/internal/store/newfile"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -91,10 +93,12 @@ left out, guessed or changed.`,
 				return err
 			}
 			if config.Release.Given() && host == "" {
+				config.Release.Purpose = release.ForScenarioFile
 				var err error
-				if config, args, err = a.describeRelease(c.Context(), config, args); err != nil {
+				if config, err = config.ReadRelease(c.Context(), a.notice); err != nil {
 					return err
 				}
+				args = []string{config.Object}
 			}
 			if err := checkHistory(config, !config.Docker.Given() && len(args) == 1 && c.ArgsLenAtDash() != 0 && !strings.Contains(args[0], "://") && host == "" && len(from.files) == 0); err != nil {
 				return err
@@ -148,6 +152,7 @@ left out, guessed or changed.`,
 	sameHelp(c.Flags())
 	takeDocker(c, &config)
 	takeRelease(c, &config)
+	a.takeArguments(c, nil, &config, arguments.Init)
 	return c
 }
 
@@ -200,7 +205,8 @@ func (a *app) initText(ctx context.Context, config session.Config, isCommand boo
 		}
 		return text, err
 	}
-	return nil, usage(fmt.Errorf("init: %q given; allowed: a URL such as http://127.0.0.1:8080, an object such as deploy/web, or -- and a command", strings.Join(args, " ")))
+	return nil, usage(fmt.Errorf("init: %q given; allowed: a URL such as http://127.0.0.1:8080, "+
+		"an object such as deploy/web, manifests, or -- and a command", strings.Join(args, " ")))
 }
 
 // writeNew refuses to overwrite a file; path "-" is standard output.

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,28 +10,18 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/ci"
 	"github.com/plimsoll/plimsoll/internal/display/shell"
+	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
 	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/release"
 )
 
 // initAnyStage returns the pipeline for a cluster if the arguments name manifests or a workload, and else the one for a
 // local service. build are the last arguments, which follow "--".
 func (a *app) initAnyStage(ctx context.Context, host, from string, c session.Config, args, build []string,
 ) ([]byte, error) {
-	named := args[:len(args)-len(build)]
-	if len(build) > 0 && session.IsWorkloadName(build[0]) && !isFile(build[0]) {
-		return nil, usage(fmt.Errorf("%s is a workload, and not a build command; write it before the --", build[0]))
-	}
-	isWorkload := func(arg string) bool { return session.IsWorkloadName(arg) && !isFile(arg) }
-	if !c.Release.Given() && (len(named) == 0 || !isWorkload(named[0])) {
+	if !c.Release.Given() && c.Object == "" {
 		return a.initStage(host, from, args)
-	}
-	if len(named) > 1 || slices.ContainsFunc(named, func(arg string) bool { return !isWorkload(arg) }) {
-		return nil, usage(fmt.Errorf("%s given; name manifests and one workload, and write the build command after --",
-			strings.Join(named, " ")))
-	}
-	if len(named) == 1 {
-		c.Object = named[0]
 	}
 	r, err := a.releaseOfStage(ctx, c)
 	if err != nil {
@@ -48,7 +37,11 @@ func (a *app) initAnyStage(ctx context.Context, host, from string, c session.Con
 
 // releaseOfStage returns what the pipeline tests. Without manifests, the pipeline finds them in the whole repository.
 func (a *app) releaseOfStage(ctx context.Context, c session.Config) (ci.Release, error) {
-	r := ci.Release{Manifests: cmp.Or(c.Release.Manifests, "."), Object: c.Object}
+	r := ci.Release{Manifests: ".", Arguments: c.Release.Manifests, Object: c.Object}
+	if slices.ContainsFunc(c.Release.Manifests, input.IsPipe) {
+		return r, usage(errors.New("a pipeline can't read manifests from standard input or from a pipe; " +
+			"name their file or folder"))
+	}
 	if len(c.Release.Images) > 1 {
 		return r, usage(errors.New("--ci takes one --set-image; add the others to the file yourself"))
 	}
@@ -59,21 +52,28 @@ func (a *app) releaseOfStage(ctx context.Context, c session.Config) (ci.Release,
 		r.Container, r.Image, _ = strings.Cut(flag, "=")
 	}
 	helm := c.Release
-	helm.Manifests = ""
+	helm.Manifests = nil
 	helm.Images = nil
 	r.Flags = helm.Arguments() + shell.Flag("-n", *c.Cluster.Kubectl.Namespace) +
 		shell.Flag("--context", *c.Cluster.Kubectl.Context)
 	if err := r.Check(); err != nil {
 		return r, usage(err)
 	}
-	if c.Release.Manifests == "" && c.Object == "" {
+	if len(c.Release.Manifests) == 0 && c.Object == "" {
 		return r, usage(errors.New("--set-image needs the manifests, or a workload such as deploy/web"))
 	}
-	c.Release.Manifests = r.Manifests
+	if len(c.Release.Manifests) == 0 {
+		c.Release.Manifests = []string{r.Manifests}
+	}
+	c.Release.Purpose = release.ForPipeline
 	c, err := c.ReadRelease(ctx, a.notice) // a mistake shows now, and not in the first pull request
+	if err != nil && len(r.Arguments) > 0 {
+		return r, err
+	}
 	if err != nil {
 		return r, fmt.Errorf("the pipeline needs the workload's manifests, so name their file or folder: %w", err)
 	}
+	r.Manifests = c.ManifestsOfWorkload()
 	r.File = c.ScenarioFile()
 	return r, nil
 }
@@ -82,9 +82,7 @@ func (a *app) releaseOfStage(ctx context.Context, c session.Config) (ci.Release,
 func (a *app) sayWhatStageLacks(r ci.Release) {
 	if _, err := os.Stat(r.File); err != nil {
 		a.notice(fmt.Sprintf("The pipeline needs the traffic in %s. This writes that file, which you then commit:\n"+
-			"  plimsoll check %s%s --path / --rate 20/s", r.File,
-			strings.TrimSpace(shell.Word(r.Manifests)+" "+r.Object),
-			r.Flags))
+			"  plimsoll check %s%s --path / --rate 20/s", r.File, r.Words(), r.Flags))
 	}
 	if r.Image == "" {
 		a.notice("The pipeline tests the image that the manifests name. If each pull request builds one, " +

@@ -52,7 +52,6 @@ func TestInitWritesTheStageForACluster(t *testing.T) {
 func TestInitRefusesAStageThatCannotWork(t *testing.T) {
 	inServiceFolder(t)
 	for want, args := range map[string][]string{
-		"is a workload, and not a build command":  {"--", "deploy/api"},
 		"there is no deploy/web, only deploy/api": {"deploy/web"},
 		"write the build command after --":        {"api.yaml", "make"},
 	} {

@@ -9,8 +9,9 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session"
 )
 
-// unrepeatable arguments may hold a secret, end the flags, or read standard input.
-var unrepeatable = regexp.MustCompile(`^--(token|prometheus-header)(=|$)|://.*[@?]|^--?$|^(-f=?|--file=)-$`)
+// unrepeatable arguments may hold a secret, end the flags, or read a pipe.
+var unrepeatable = regexp.MustCompile(
+	`^--(token|prometheus-header)(=|$)|://.*[@?]|^--?$|^(-f=?|--file=)-$|/dev/(stdin|fd/\d+)$`)
 
 // resumeLine is the command line with --resume, ready to be pasted. It is empty if it may not be printed.
 func resumeLine(args []string) string {

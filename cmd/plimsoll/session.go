@@ -3,11 +3,9 @@ package main
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -27,6 +25,8 @@ type sessionOptions struct {
 	outputs outputs
 	// headers are parsed late, because the error of a flag would print its value.
 	headers []string
+	// folder is the argument that names a folder of scenario files. It may be empty.
+	folder string
 }
 
 // register binds the flags that say what to test to c.
@@ -57,8 +57,8 @@ func registerListen(f *pflag.FlagSet, s *livepage.Servers) {
 	f.StringVar(&s.Metrics, "listen", "", "serve the load test's Prometheus metrics at /metrics on this `address`, such as :9464")
 }
 
-// complete adds to c what the arguments and the flags without a field in it say.
-func (o *sessionOptions) complete(c *session.Config, args []string) error {
+// complete adds to c what the flags without a field in it say, and checks the URL.
+func (o *sessionOptions) complete(c *session.Config) error {
 	chooseSearchForPrometheus(c)
 	c.Paths = slices.DeleteFunc(c.Paths, func(path string) bool { return path == "" }) // an unset variable
 	for _, flag := range o.headers {
@@ -68,27 +68,11 @@ func (o *sessionOptions) complete(c *session.Config, args []string) error {
 		}
 		c.Headers = append(c.Headers, h)
 	}
-	if err := cmp.Or(o.outputs.validate(), o.cluster.complete(&c.Cluster)); err != nil || len(args) == 0 || c.Docker.Given() {
+	if err := cmp.Or(o.outputs.validate(), o.cluster.complete(&c.Cluster)); err != nil || c.URL == "" {
 		return err
 	}
-	arg := args[0]
-	kind, name, named := strings.Cut(arg, "/")
-	switch {
-	case strings.Contains(arg, "://"):
-		if _, err := parseTarget(arg); err != nil {
-			return usage(err)
-		}
-		if c.URL = arg; c.File != "" {
-			return usage(fmt.Errorf("%q and --file %q given; write the URL into the file, as traffic.url", arg, c.File))
-		}
-	case !isFile(arg) && named && kind != "" && kind != "." && kind != ".." && !strings.Contains(name, "/"):
-		c.Object = arg
-	case c.File != "":
-		return usage(fmt.Errorf("%q and --file %q given; one file is needed", arg, c.File))
-	case !isFile(arg) && !strings.ContainsAny(arg, "/."):
-		return usage(fmt.Errorf("there is no file %q; if it is a workload in the cluster, write deploy/%s (or sts/, ds/, rollout/)", arg, arg))
-	default:
-		c.File = arg
+	if _, err := parseTarget(c.URL); err != nil {
+		return usage(err)
 	}
 	return nil
 }

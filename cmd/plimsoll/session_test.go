@@ -7,7 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/arguments"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 )
 
@@ -27,8 +30,12 @@ func TestArgument(t *testing.T) {
 		{"web.yaml", "a.yaml", "one file is needed"},
 		{"web", "", "write deploy/web"},
 	} {
-		config := session.Config{File: c.file, Cluster: cluster.Config{RestoreTimeout: time.Minute}}
-		err := new(sessionOptions).complete(&config, []string{c.arg})
+		config := session.Config{Cluster: cluster.Config{RestoreTimeout: time.Minute}}
+		config.Docker.Files = strings.Fields(c.file)
+		var o sessionOptions
+		command := &cobra.Command{RunE: func(*cobra.Command, []string) error { return o.complete(&config) }}
+		new(app).takeArguments(command, &o, &config, arguments.TestMany)
+		err := command.RunE(command, []string{c.arg})
 		got := fmt.Sprintf("object %s, file %s, URL %s", config.Object, config.File, config.URL)
 		if err != nil {
 			got = err.Error()

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/arguments"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/fleet"
 )
@@ -35,9 +36,9 @@ With -n, -l or -A and no workload, it learns the traffic of each workload there,
   plimsoll tune deploy/web --rate 5x                   a launch at five times production's peak
   plimsoll tune -f scenarios.yaml --resume             continue after a crash or Ctrl-C
   plimsoll tune -n shop --max-time 6h                  a whole namespace, in one night`,
-		Args: cobra.MaximumNArgs(2),
-		RunE: func(c *cobra.Command, args []string) error {
-			if err := o.complete(&config.Config, args); err != nil {
+		Args: cobra.ArbitraryArgs,
+		RunE: func(c *cobra.Command, _ []string) error {
+			if err := o.complete(&config.Config); err != nil {
 				return err
 			}
 			return a.tune(c.Context(), &o, &config)
@@ -62,6 +63,7 @@ With -n, -l or -A and no workload, it learns the traffic of each workload there,
 	c.Long += dockerHelp
 	takeDocker(c, &config.Config)
 	takeRelease(c, &config.Config)
+	a.takeArguments(c, &o, &config.Config, arguments.TestMany)
 	shortenHelp(c, "file", "path", "rate", "slo", "output", "max-time", "all-namespaces", "resume",
 		"set-image", "from", "memory-limit", "dry-run", "yes")
 	a.oldApplyFlag(c, &config)

@@ -5,10 +5,12 @@ import (
 	_ "embed"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/shell"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 var (
@@ -22,8 +24,10 @@ var (
 
 // Release is what the stage for a cluster tests in each pull request.
 type Release struct {
-	// Manifests is a file or a folder of the repository, and Object is like deploy/web. Object may be empty.
+	// Manifests is the file or folder of the repository that has the workload. Object is like deploy/web, or empty.
 	Manifests, Object string
+	// Arguments are all files and folders of manifests. If it is empty, the pipeline reads Manifests.
+	Arguments []string
 	// Flags are further flags for check and tune, each after a space.
 	Flags string
 	// File is the scenario file in the repository.
@@ -36,12 +40,22 @@ type Release struct {
 	OwnImage string
 }
 
-// Check refuses what a pipeline can't test, and text that GitHub would take for an expression.
+// Words returns the arguments of check and tune that name the manifests and the workload, quoted for a shell.
+func (r Release) Words() string {
+	words := slices.Clone(r.Arguments)
+	if len(words) == 0 {
+		words = []string{r.Manifests}
+	}
+	if r.Object != "" {
+		words = append(words, r.Object)
+	}
+	return strings.Join(lists.Map(words, shell.Word), " ")
+}
+
+// Check refuses line breaks, and text that GitHub would take for an expression.
 func (r Release) Check() error {
-	switch written := r.Manifests + r.Object + r.Flags + r.File + r.Container; {
-	case r.Manifests == "-":
-		return errors.New("a pipeline can't read manifests from standard input; name their file or folder")
-	case strings.Contains(written, "${{") || strings.ContainsAny(written, "\r\n"):
+	written := r.Words() + r.Flags + r.File + r.Container
+	if strings.Contains(written, "${{") || strings.ContainsAny(written, "\r\n") {
 		return errors.New("a pipeline can't hold a line break or ${{ in its arguments; edit the file yourself")
 	}
 	return nil
@@ -59,12 +73,8 @@ func ClusterStage(host string, install Install, r Release) (text []byte, ok bool
 		r.Image += ":" + commit
 	}
 	script, variables, image := install.steps()
-	arguments := shell.Word(r.Manifests)
-	if r.Object != "" {
-		arguments += " " + shell.Word(r.Object)
-	}
 	test := fmt.Sprintf("manifests=%s\ntraffic=%s\nset -- %s%s\n%s",
-		shell.Word(r.Manifests), shell.Word(r.File), arguments, r.Flags, clusterScript)
+		shell.Word(r.Manifests), shell.Word(r.File), r.Words(), r.Flags, clusterScript)
 	template = withLines(template, map[string]string{"VARIABLES": variables, "INSTALL": script, "TEST": test})
 	return []byte(strings.NewReplacer(
 		"@BUILD@", strconv.Quote(cmp.Or(r.Build, "true")),

@@ -199,7 +199,7 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 	tune := c.tuneCommand(r.subject, r.bed.file.Workload.Namespace)
 	if c.first {
 		report.Next = &reports.Next{Command: tune, Time: expectSearch(r.bed.goal.Fitted(trials)).Time}
-	} else if c.File != "-" && c.Release.Manifests != "-" { // standard input can't be read again
+	} else if c.File != "-" && len(c.Piped) == 0 { // a pipe can't be read again
 		report.TuneCommand = tune
 	}
 	if err == nil && c.before != nil && needsBefore(*report.Check) && r.bed.close() == nil {

@@ -21,18 +21,20 @@ type Files struct {
 	// LookupEnv reads the variables that a file names. Stdin is for the file "-".
 	LookupEnv func(string) (string, bool)
 	Stdin     io.Reader
+	// Piped has the content of the pipes that were read already.
+	Piped input.Piped
 	// Warn gets what is accepted, but may not be meant. With Lenient, that includes a variable that is not set.
 	Warn    func(text string)
 	Lenient bool
 }
 
 func (s *session) files() Files {
-	return Files{LookupEnv: s.LookupEnv, Stdin: s.Stdin, Warn: s.tell.Notice}
+	return Files{LookupEnv: s.LookupEnv, Stdin: s.Stdin, Piped: s.Piped, Warn: s.tell.Notice}
 }
 
 // Read also returns the text.
 func (f Files) Read(path string) (scenarios.File, []byte, error) {
-	text, err := input.ReadBytes(path, f.Stdin, input.MaxScenarioFile)
+	text, err := f.Piped.ReadBytes(path, f.Stdin, input.MaxScenarioFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		err = fmt.Errorf("%w; \"plimsoll init\" writes one", err)
 	}

@@ -1,7 +1,6 @@
 package session
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -9,14 +8,10 @@ import (
 	"path/filepath"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/util/validation"
-
 	"github.com/plimsoll/plimsoll/internal/fault"
-	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/session/release"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
-	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -31,7 +26,7 @@ func (c Config) ReadRelease(ctx context.Context, say func(string)) (Config, erro
 	if err != nil {
 		return c, err
 	}
-	request := release.Request{Object: cmp.Or(c.Object, c.objectOfFile()), Namespace: namespace, Stdin: c.Stdin}
+	request := release.Request{Object: cmp.Or(c.Object, c.objectOfFile()), Namespace: namespace, Piped: c.Piped}
 	read, err := c.Release.Read(ctx, request)
 	if err != nil {
 		return c, err
@@ -39,7 +34,7 @@ func (c Config) ReadRelease(ctx context.Context, say func(string)) (Config, erro
 	for _, warning := range read.Warnings {
 		say("warning: " + warning)
 	}
-	if c.Release.Manifests != "" {
+	if len(c.Release.Manifests) > 0 {
 		c.Object = read.Object
 	}
 	if !c.Cluster.NamesNamespace() {
@@ -50,22 +45,21 @@ func (c Config) ReadRelease(ctx context.Context, say func(string)) (Config, erro
 	return c, nil
 }
 
+// ManifestsOfWorkload returns the file or folder in which ReadRelease has found the workload.
+func (c Config) ManifestsOfWorkload() string { return c.next.Source }
+
 // objectOfFile returns the workload that the user's scenario file names, or "" if there is none to read.
 func (c Config) objectOfFile() string {
-	if c.File == "" || c.File == input.Stdin {
+	if c.File == "" {
 		return ""
 	}
-	file, _, _ := Files{LookupEnv: c.LookupEnv, Warn: func(string) {}, Lenient: true}.Read(c.File) // the run reports it
+	files := Files{LookupEnv: c.LookupEnv, Piped: c.Piped, Warn: func(string) {}, Lenient: true}
+	file, _, _ := files.Read(c.File) // the run reports the error
 	return file.Workload.Object
 }
 
-// readRelease reads the version that is not deployed, if the user has named one. Manifests may also come as the
-// scenario file, because kubectl takes them with -f.
+// readRelease reads the version that is not deployed, if the user has named one.
 func (s *session) readRelease(ctx context.Context) (err error) {
-	if s.Release.Manifests == "" && s.Text == nil && s.fileIsManifests() {
-		s.Release.Manifests = s.File
-		s.File = ""
-	}
 	switch {
 	case !s.Release.Given():
 		return nil
@@ -80,23 +74,14 @@ func (s *session) readRelease(ctx context.Context) (err error) {
 
 var errOneWorkload = errors.New("manifests and --set-image are for one workload in a cluster, such as deploy/web")
 
-// fileIsManifests reports whether s.File holds Kubernetes objects. Standard input can still be read afterwards.
-func (s *session) fileIsManifests() bool {
-	if s.File != input.Stdin {
-		return s.File != "" && release.IsManifests(s.File)
-	}
-	text, err := input.ReadBytes(s.File, s.Stdin, input.MaxManifests)
-	s.Stdin = bytes.NewReader(text)
-	return err == nil && release.IsManifestText(text)
-}
-
 // besideManifests returns the path for a scenario file of this name. If the current folder is the folder of the
 // manifests, the file goes into a hidden folder, because "kubectl apply -f ." would stumble over it.
 func (c Config) besideManifests(name string) string {
 	here, _ := os.Stat(".") // SameFile is false for nil
-	there, _ := os.Stat(c.Release.Manifests)
-	if os.SameFile(here, there) {
-		return filepath.Join(".plimsoll.d", name)
+	for _, path := range c.Release.Manifests {
+		if there, _ := os.Stat(path); os.SameFile(here, there) {
+			return filepath.Join(".plimsoll.d", name)
+		}
 	}
 	return name
 }
@@ -116,8 +101,11 @@ func (r *run) describeRelease(ctx context.Context) *trial.Release {
 	}
 	w := r.bed.file.Workload
 	described := &trial.Release{
-		Manifests: r.Release.Manifests, Values: r.Release.Values, HelmRelease: r.next.HelmRelease,
+		Manifests: r.next.Source, Values: r.Release.Values, HelmRelease: r.next.HelmRelease,
 		Namespace: r.Production().ProductionNamespace(w), Replaced: r.bed.replacedImages, Deployed: !r.bed.undeployed,
+	}
+	if len(r.Release.Manifests) > 1 {
+		described.AllManifests = r.Release.Paths()
 	}
 	described.New = r.bed.undeployed && len(r.history.Demands) == 0 && !r.runsElsewhere(ctx, w)
 	// A Prometheus that was only found in this cluster may hold the history of a staging cluster.
@@ -144,10 +132,4 @@ func (r *run) keepingToday(facts []trial.LiveUse) []trial.LiveUse {
 		}
 	}
 	return facts
-}
-
-// IsWorkloadName reports whether text is the name of a workload in a cluster, such as deploy/web.
-func IsWorkloadName(text string) bool {
-	target, err := deployed.ParseTarget("", text)
-	return err == nil && len(validation.IsDNS1123Subdomain(target.Object)) == 0
 }

@@ -30,7 +30,7 @@ func (c Config) Production() evidence.Source {
 		Untouched:     c.Untouched,
 		Ignored:       c.Uncompared,
 		MayScrapePods: c.learns(),
-		FromManifests: c.Release.Manifests != "",
+		FromManifests: len(c.Release.Manifests) > 0,
 	}
 	if c.next != nil {
 		source.ReleaseNamespace = c.next.Namespace

@@ -18,6 +18,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
@@ -84,6 +85,8 @@ type Config struct {
 	// LookupEnv reads the variables that the scenario file names; nil: those of this process. Stdin is for the file "-".
 	LookupEnv func(string) (string, bool)
 	Stdin     io.Reader
+	// Piped has the content of the arguments that are pipes.
+	Piped input.Piped
 	// Yes agrees to the plan without asking.
 	Yes bool
 	// Learn replays the requests of the live Pods to the copy, also with Yes.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/learn"
@@ -113,7 +114,7 @@ func (s *session) find(ctx context.Context, rate float64) (found subject, err er
 	case s.URL != "":
 		found.path, found.text = "", scenarios.InitURL(s.URL)
 	case s.Text != nil:
-	case s.named() && errors.Is(missing, fs.ErrNotExist):
+	case s.named() && errors.Is(missing, fs.ErrNotExist) && found.path != input.Stdin:
 		if found.text, err = s.guess(ctx, found.path, rate); err != nil {
 			return found, err
 		}
@@ -168,7 +169,7 @@ func (c Config) parse() (rate float64, slos []scenarios.SLO, err error) {
 			return 0, nil, fmt.Errorf("--path: %q given; write it like /orders?page=2", path)
 		}
 	}
-	if c.Learn && (c.Object+c.Release.Manifests == "" || len(c.Paths) > 0 || c.Cluster.Live) {
+	if c.Learn && ((c.Object == "" && len(c.Release.Manifests) == 0) || len(c.Paths) > 0 || c.Cluster.Live) {
 		return 0, nil, errors.New("--learn replays the requests of a workload such as deploy/web to its copy: name one, and leave out --path and --live")
 	}
 	if _, given := c.splitRate(); given != "" && given != ProductionRate {

@@ -156,6 +156,15 @@ func (s *Set) addValue(d *document, value any, apiVersion, kind string) error {
 	return nil
 }
 
+// Add appends the objects and the warnings of another set.
+func (s *Set) Add(other Set) {
+	s.Objects = append(s.Objects, other.Objects...)
+	s.Warnings = append(s.Warnings, other.Warnings...)
+}
+
+// File returns the name of the file in which the object is written.
+func (o Object) File() string { return o.in.file }
+
 // Place is the file, the number of the document and its first line.
 func (o Object) Place() string { return o.in.place(1) }
 

@@ -15,10 +15,10 @@ import (
 type Digests map[string][sha256.Size]byte
 
 // DigestFiles returns the digests of the scenario file at path and of the data files of its hits. A scenario file
-// from standard input is left out.
+// from a pipe is left out.
 func DigestFiles(path string, hits []scenarios.Hit) Digests {
 	digests := Digests{}
-	if path != input.Stdin {
+	if !input.IsPipe(path) {
 		digests[path] = digestFile(path)
 	}
 	for _, h := range hits {

@@ -1,144 +1,233 @@
 package release
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/kustomize/api/konfig"
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
+	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/manifest"
-	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
-var (
-	apiVersionKey = regexp.MustCompile(`(?m)(^[ \t-]*|[{,]\s*)["']?apiVersion["']?[ \t]*:`)
-	workloadKey   = regexp.MustCompile(`(?m)^["']?workload["']?[ \t]*:`)
-)
-
-// IsManifestText reports whether text holds Kubernetes objects, and not a scenario file or the values of a chart.
-func IsManifestText(text []byte) bool {
-	return apiVersionKey.Match(text) && !workloadKey.Match(text)
-}
-
-// IsManifests reports whether path is a manifest, an overlay, a chart, or a folder with such files in or below it.
-func IsManifests(path string) bool {
-	return sources.IsRendered(path) || len(manifestsIn(path)) > 0
-}
-
-// manifestsIn returns the files with Kubernetes objects at or below path. It leaves out a file that can't be read.
-func manifestsIn(path string) []string {
-	files, _ := input.Files([]string{path}, ".yaml", ".yml", ".json") // an empty folder has none
-	return slices.DeleteFunc(files, func(file string) bool {
-		if file == input.Stdin {
-			return true
-		}
-		text, err := input.ReadText(file, nil, input.MaxManifests)
-		return err != nil || !IsManifestText(text) || !strings.Contains(string(text), "kind")
-	})
-}
-
 // name returns what messages call the manifests.
-func (c Config) name() string { return input.Name(c.Manifests) }
+func (c Config) name() string { return strings.Join(lists.Map(c.Manifests, input.Name), ", ") }
 
 // checkHelmFlags refuses the flags of a chart if the manifests can't be one.
 func (c Config) checkHelmFlags() error {
 	if len(c.Values) == 0 && c.HelmRelease == "" {
 		return nil
 	}
-	if _, err := os.Stat(filepath.Join(c.folder(), "Chart.yaml")); err != nil || c.Manifests == "" {
+	if !slices.ContainsFunc(c.Manifests, isChart) {
 		return errors.New("--values and --release are for a Helm chart; name the folder with its Chart.yaml")
 	}
 	return nil
 }
 
-// folder returns the folder of an overlay or a chart that the user has named by its file, and else c.Manifests.
-func (c Config) folder() string {
-	if info, err := os.Stat(c.Manifests); err == nil && !info.IsDir() && sources.IsRendered(c.Manifests) {
-		return filepath.Dir(c.Manifests)
-	}
-	return c.Manifests
+// isChart reports whether path is the folder of a Helm chart, or its Chart.yaml.
+func isChart(path string) bool {
+	_, err := os.Stat(filepath.Join(folderOf(path), "Chart.yaml"))
+	return err == nil
 }
 
-// contents are the objects that manifests hold or render.
+// folderOf returns the folder of an overlay or a chart that the user has named by its file, and else path.
+func folderOf(path string) string {
+	if info, err := os.Stat(path); err == nil && !info.IsDir() && sources.IsRendered(path) {
+		return filepath.Dir(path)
+	}
+	return path
+}
+
+// contents are the objects that one argument holds or renders.
 type contents struct {
-	objects     []unstructured.Unstructured
-	warnings    []string
+	manifest.Set
+	// source is the path that leads "apply --to" to these objects.
+	source string
+	// usual is the workload that is meant if the user names none. It may be empty.
+	usual       string
 	helmRelease string
 }
 
-// objects reads the manifests. A plain folder is read as kubectl reads it, without the folders below it. Only if it has
-// no workload are the overlays, charts and files below it searched.
-func (c Config) objects(ctx context.Context, request Request) (contents, error) {
-	if sources.IsRendered(c.Manifests) {
-		return c.render(ctx, request)
+// read returns the objects of one file, pipe, folder, overlay or chart.
+func (c Config) read(ctx context.Context, path string, request Request) (contents, error) {
+	if sources.IsRendered(path) {
+		return c.readRendered(ctx, path, request)
 	}
-	if info, err := os.Stat(c.Manifests); err != nil || !info.IsDir() {
-		return checked(manifest.Read([]string{c.Manifests}, request.Stdin))
+	if info, err := os.Stat(path); err == nil && info.IsDir() && path != input.Stdin {
+		return c.readFolder(ctx, path, request)
 	}
-	found, err := readFolder(c.Manifests)
-	isWorkload := func(o unstructured.Unstructured) bool { return nameOf(o) != "" }
-	if err != nil || slices.ContainsFunc(found.objects, isWorkload) {
-		return found, err
+	saved, err := request.Piped.ReadBytes(path, nil, input.MaxManifests)
+	if err != nil {
+		return contents{}, err
 	}
-	return c.render(ctx, request)
+	found := contents{source: path}
+	if _, isPipe := request.Piped[path]; isPipe {
+		found.source = input.Stdin
+	}
+	found.Set, err = manifest.Parse(input.Name(path), saved)
+	if err == nil && len(found.Objects) == 0 && found.source == input.Stdin {
+		err = fmt.Errorf("%s is empty; see whether the command that prints the manifests has failed", input.Name(path))
+	}
+	return found, err
 }
 
-// readFolder reads the manifests directly in a folder, and leaves out its other files, such as scenario files.
-func readFolder(folder string) (contents, error) {
-	files := slices.DeleteFunc(manifestsIn(folder), func(file string) bool {
-		return filepath.Dir(file) != filepath.Clean(folder)
+// readRendered returns the objects of an overlay or a chart.
+func (c Config) readRendered(ctx context.Context, path string, request Request) (contents, error) {
+	var places []sources.Rendered
+	var err error
+	source := path
+	if file := rootKustomization(path); file != "" {
+		if places, err = c.places(ctx, file, request); len(places) > 0 {
+			source = file
+		}
+	}
+	if err == nil && len(places) == 0 {
+		places, err = c.placesOrAll(ctx, folderOf(path), request)
+	}
+	switch {
+	case err != nil:
+		return contents{}, err
+	case len(places) == 0 && len(c.Manifests) > 1:
+		return contents{}, fmt.Errorf("%s has no workload, so Plimsoll does not render it; "+
+			"pipe its objects in instead, as in <(%s %s)", path, rendererOf(path), shell.Word(folderOf(path)))
+	case len(places) == 0:
+		return contents{}, nil
+	}
+	return contentsOf(source, places)
+}
+
+// rendererOf returns the command that prints the objects of an overlay or a chart.
+func rendererOf(path string) string {
+	if isChart(path) {
+		return "helm template"
+	}
+	return "kubectl kustomize"
+}
+
+// rootKustomization returns the kustomization file of an overlay at the root of a checkout, and "" for any other path.
+// Only that file names the overlay, because the root folder stands for all overlays of the checkout.
+func rootKustomization(path string) string {
+	folder := folderOf(path)
+	absolute, err := filepath.Abs(folder)
+	if err != nil || isChart(folder) || sources.RootOf(absolute) != absolute {
+		return ""
+	}
+	for _, name := range konfig.RecognizedKustomizationFileNames() {
+		if file := filepath.Join(folder, name); sources.IsRendered(file) {
+			return file
+		}
+	}
+	return ""
+}
+
+// readFolder returns the plain manifests in and below a folder. If an overlay, a chart or a GitOps object in the folder
+// deploys the workload, it returns what that renders.
+func (c Config) readFolder(ctx context.Context, folder string, request Request) (contents, error) {
+	t := readTree(folder)
+	workloads := wanted(t.Objects, request.Object)
+	own := slices.DeleteFunc(slices.Clone(workloads), func(o manifest.Object) bool {
+		return subfolderOf(folder, o) != ""
 	})
-	return checked(manifest.Read(files, nil))
-}
-
-// checked returns the objects of a set, or the first mistake in them. Its arguments are the results of a reader.
-func checked(set manifest.Set, err error) (contents, error) {
-	if err != nil {
+	var unrendered error
+	if len(own) == 0 && (len(workloads) == 0 || len(t.rendered) > 0) {
+		var places []sources.Rendered
+		places, unrendered = c.placesOrAll(ctx, folder, request)
+		if slices.ContainsFunc(places, func(p sources.Rendered) bool { return p.Plain == "" }) {
+			found, err := contentsOf(folder, places)
+			found.Warnings = append(found.Warnings, settingsLeftOut(t.Objects, found.Objects, request.Object)...)
+			return found, err
+		}
+	}
+	if err := cmp.Or(t.mistake, unrendered); err != nil {
 		return contents{}, err
 	}
-	_, warnings, err := snapshot.Checked(set)
-	objects := lists.Map(set.Objects, func(o manifest.Object) unstructured.Unstructured { return o.Unstructured })
-	return contents{objects: objects, warnings: warnings}, err
+	found := contents{Set: t.Set, source: folder}
+	if len(own) == 1 {
+		found.usual = nameOf(own[0].Unstructured)
+		found.Set = withoutOtherEnvironments(t.Set, folder, own[0])
+		workloads = own
+	}
+	for _, subfolder := range t.rendered {
+		found.Warnings = append(found.Warnings, fmt.Sprintf(
+			"%s is an overlay or a chart, and is left out; if it is deployed too, add it to the command", subfolder))
+	}
+	if len(workloads) == 1 {
+		return found, checkSettingsOnce(found.Objects, workloads[0])
+	}
+	return found, nil
 }
 
-// render returns the objects of the one overlay, chart or folder that has the workload.
-func (c Config) render(ctx context.Context, request Request) (contents, error) {
-	where, err := sources.Where{Path: c.folder(), Values: c.Values, Release: c.HelmRelease}.Resolved()
+// withoutRepeats returns each object once, although the user has named both its file and its folder.
+func withoutRepeats(objects []manifest.Object) []manifest.Object {
+	seen := map[[4]string]bool{}
+	return slices.DeleteFunc(objects, func(o manifest.Object) bool {
+		key := [4]string{filepath.Clean(o.Place()), o.GetKind(), o.GetNamespace(), o.GetName()}
+		isRepeat := seen[key]
+		seen[key] = true
+		return isRepeat
+	})
+}
+
+// checkNotEncrypted returns an error for a ConfigMap that SOPS has encrypted, and for an object whose very kind is
+// encrypted. An encrypted Secret is no mistake: a controller decrypts it, and the copy takes it from the namespace.
+func checkNotEncrypted(objects []manifest.Object) error {
+	for _, o := range objects {
+		isNeeded := o.GetKind() == deployed.ConfigMapKind || strings.HasPrefix(o.GetKind(), "ENC[")
+		if o.Object["sops"] != nil && isNeeded {
+			return o.Explain(errors.New("it is encrypted with SOPS; name the other manifests, " +
+				"and give this one as <(sops decrypt FILE)"))
+		}
+	}
+	return nil
+}
+
+// placesOrAll returns the places that have the wanted workload. If none has it, placesOrAll returns the places of all
+// workloads, so that the error can list the workloads.
+func (c Config) placesOrAll(ctx context.Context, path string, request Request) ([]sources.Rendered, error) {
+	places, err := c.places(ctx, path, request)
+	if err != nil || len(places) > 0 || request.Object == "" {
+		return places, err
+	}
+	request.Object = ""
+	return c.places(ctx, path, request)
+}
+
+// places renders the overlays, charts and files at path that have the wanted workload.
+func (c Config) places(ctx context.Context, path string, request Request) ([]sources.Rendered, error) {
+	where := sources.Where{Path: path}
+	if isChart(path) {
+		where.Values = c.Values
+		where.Release = c.HelmRelease
+	}
+	where, err := where.Resolved()
 	if err != nil {
-		return contents{}, err
+		return nil, err
 	}
 	want := sources.Want{Namespace: request.Namespace}
 	if target, err := deployed.ParseTarget("", request.Object); err == nil { // choose reports a wrong name
 		want.Kind = target.Name
 		want.Name = target.Object
 	}
-	places, err := sources.Render(ctx, where, want)
-	switch {
-	case err != nil:
-		return contents{}, err
-	case len(places) == 0 && want.Name != "": // all workloads are read, so that choose can list them
-		request.Object = ""
-		return c.render(ctx, request)
-	case len(places) == 0:
-		return contents{}, nil
-	case len(places) > 1:
+	return sources.Render(ctx, where, want)
+}
+
+// contentsOf returns the objects of the only place. Several places are an error, which lists them.
+func contentsOf(source string, places []sources.Rendered) (contents, error) {
+	if len(places) > 1 {
 		names := lists.Map(places, func(p sources.Rendered) string { return p.Place })
 		return contents{}, fmt.Errorf("%s deploys from %d places; name the folder or file of one:\n  %s",
-			c.name(), len(places), strings.Join(names, "\n  "))
-	case places[0].Plain != "":
-		return readFolder(filepath.Dir(places[0].Plain))
+			source, len(places), strings.Join(names, "\n  "))
 	}
-	found, err := checked(manifest.Parse(places[0].Place, places[0].YAML))
-	found.helmRelease = places[0].HelmRelease
-	return found, err
+	set, err := manifest.Parse(places[0].Place, places[0].YAML)
+	return contents{Set: set, source: source, helmRelease: places[0].HelmRelease}, err
 }

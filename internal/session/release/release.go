@@ -8,38 +8,66 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
-	"io"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/manifest"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // Config names a version that is not deployed. The zero value names none.
 type Config struct {
-	// Manifests is a file, a folder, an overlay, a chart, or "-" for standard input. It may be empty.
-	Manifests string
+	// Manifests are files, pipes, folders, overlays and charts. There may be none.
+	Manifests []string
 	// Values are the files of values for a chart, and HelmRelease is the name of its release.
 	Values      []string
 	HelmRelease string
 	// Images are written as CONTAINER=IMAGE.
-	Images []string
+	Images  []string
+	Purpose Purpose
 }
+
+// Purpose says what the version is read for, and so which of its images have to be ready to run.
+type Purpose int
+
+const (
+	// ForTest accepts no placeholder.
+	ForTest Purpose = iota
+	// ForPipeline accepts a variable in --set-image, because the pipeline expands it.
+	ForPipeline
+	// ForScenarioFile accepts placeholders in the manifests, because nothing runs.
+	ForScenarioFile
+)
 
 // Given reports whether c names anything.
 func (c Config) Given() bool {
-	return c.Manifests != "" || len(c.Images) > 0 || len(c.Values) > 0 || c.HelmRelease != ""
+	return len(c.Manifests) > 0 || len(c.Images) > 0 || len(c.Values) > 0 || c.HelmRelease != ""
+}
+
+// Paths returns the manifests as a later command can name them. One "-" stands for all pipes, whose names die with
+// this command.
+func (c Config) Paths() []string {
+	var paths []string
+	for _, path := range c.Manifests {
+		if input.IsPipe(path) {
+			path = input.Stdin
+		}
+		paths = lists.AppendNew(paths, path)
+	}
+	return paths
 }
 
 // Arguments returns what a printed command needs to name the same version. Each word follows a space.
 func (c Config) Arguments() string {
 	text := ""
-	if c.Manifests != "" {
-		text = " " + shell.Word(c.Manifests)
+	for _, path := range c.Paths() {
+		text += " " + shell.Word(path)
 	}
 	for _, file := range c.Values {
 		text += shell.Flag("--values", file)
@@ -57,7 +85,8 @@ type Request struct {
 	Object string
 	// Namespace is the namespace for which a chart is rendered.
 	Namespace string
-	Stdin     io.Reader
+	// Piped has the content of the manifests that are pipes.
+	Piped input.Piped
 }
 
 // Release is a version that has been read.
@@ -65,6 +94,8 @@ type Release struct {
 	deployed.NextVersion
 	// Object is like deploy/web, and Namespace is the one that the manifests name. Both may be empty without manifests.
 	Object, Namespace string
+	// Source is the file or folder that has the workload, or "-" for a pipe. It is empty without manifests.
+	Source string
 	// HelmRelease is the name under which a chart was rendered; it may be empty.
 	HelmRelease string
 	// Warnings say what is odd in the manifests.
@@ -75,13 +106,13 @@ type Release struct {
 func (c Config) Read(ctx context.Context, request Request) (Release, error) {
 	r := Release{Object: request.Object}
 	var err error
-	if r.Images, err = parseImages(c.Images); err != nil {
+	if r.Images, err = c.parseImages(); err != nil {
 		return r, fault.BadInput(err)
 	}
 	if err := c.checkHelmFlags(); err != nil {
 		return r, fault.BadInput(err)
 	}
-	if c.Manifests != "" {
+	if len(c.Manifests) > 0 {
 		if err := r.readManifests(ctx, c, request); err != nil {
 			return r, fault.BadInput(err)
 		}
@@ -90,45 +121,49 @@ func (c Config) Read(ctx context.Context, request Request) (Release, error) {
 	return r, nil
 }
 
-// readManifests adds the workload that the request names, and the objects of its namespace.
+// readManifests adds the workload that the request names, and all other objects of the manifests.
 func (r *Release) readManifests(ctx context.Context, c Config, request Request) error {
-	found, err := c.objects(ctx, request)
-	if err != nil {
+	var parts []contents
+	var all manifest.Set
+	for _, path := range c.Manifests {
+		part, err := c.read(ctx, path, request)
+		if err != nil {
+			return err
+		}
+		parts = append(parts, part)
+		all.Add(part.Set)
+	}
+	all.Objects = withoutRepeats(all.Objects)
+	_, warnings, err := snapshot.Checked(all)
+	if err = cmp.Or(checkNotEncrypted(all.Objects), err); err != nil {
 		return err
 	}
-	workload, err := choose(found.objects, request.Object)
+	if len(parts) == 1 {
+		request.Object = cmp.Or(request.Object, parts[0].usual)
+	}
+	chosen, err := choose(all.Objects, request.Object)
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.name(), err)
 	}
-	r.Object = nameOf(workload)
-	r.Namespace = workload.GetNamespace()
-	r.HelmRelease = found.helmRelease
-	r.Warnings = found.warnings
-	r.Others = slices.DeleteFunc(found.objects, func(o unstructured.Unstructured) bool {
+	r.Workload = chosen.DeepCopy()
+	r.Object = nameOf(*r.Workload)
+	r.Namespace = r.Workload.GetNamespace()
+	r.Warnings = warnings
+	r.Others = lists.Map(all.Objects, func(o manifest.Object) unstructured.Unstructured { return o.Unstructured })
+	r.Others = slices.DeleteFunc(r.Others, func(o unstructured.Unstructured) bool {
 		return r.Namespace != "" && cmp.Or(o.GetNamespace(), r.Namespace) != r.Namespace
 	})
-	if err := completeTemplate(&workload, r.Others); err != nil {
-		return fmt.Errorf("%s: %s: %w", c.name(), r.Object, err)
+	home, _ := lists.Find(parts, func(p contents) bool { return len(wanted(p.Objects, r.Object)) > 0 })
+	r.Source = home.source
+	r.HelmRelease = home.helmRelease
+	err = completeTemplate(r.Workload, r.Others)
+	if err == nil && c.Purpose != ForScenarioFile {
+		err = r.checkImages()
 	}
-	r.Workload = &workload
+	if err != nil {
+		return fmt.Errorf("%s: %s: %w", chosen.File(), r.Object, err)
+	}
 	return nil
-}
-
-// parseImages returns the images by the names of their containers.
-func parseImages(flags []string) (map[string]string, error) {
-	images := map[string]string{}
-	for _, flag := range flags {
-		container, image, _ := strings.Cut(flag, "=")
-		switch {
-		case container == "" || image == "" || strings.HasSuffix(image, ":") || strings.ContainsAny(flag, " \t\n"):
-			return nil, fmt.Errorf("--set-image: %q given; write it as CONTAINER=IMAGE, "+
-				"like app=registry.example.com/web:1.4", flag)
-		case images[container] != "":
-			return nil, fmt.Errorf("--set-image: container %s is given twice; leave out one", container)
-		}
-		images[container] = image
-	}
-	return images, nil
 }
 
 // digest returns six characters that change with the Pod template, the images and the ConfigMaps. It leaves out the

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/test/chart"
 )
@@ -79,8 +80,9 @@ func TestRead(t *testing.T) {
 		{"kustomize/prod", "", "deploy/web", "web:7", "prod", 2},
 		{"kustomize/prod/kustomization.yaml", "", "deploy/web", "web:7", "prod", 2},
 	} {
-		request := Request{Object: c.object, Namespace: "shop", Stdin: strings.NewReader(web + "---\n" + settings)}
-		r, err := Config{Manifests: c.manifests}.Read(t.Context(), request)
+		piped := input.Piped{"-": []byte(web + "---\n" + settings)}
+		request := Request{Object: c.object, Namespace: "shop", Piped: piped}
+		r, err := Config{Manifests: []string{c.manifests}}.Read(t.Context(), request)
 		if err != nil {
 			t.Errorf("%s: %v", c.manifests, err)
 			continue
@@ -96,11 +98,11 @@ func TestRead(t *testing.T) {
 func TestReadRefuses(t *testing.T) {
 	inFolderWith(t, repository())
 	for want, c := range map[string]Config{
-		"add one of these to the command: deploy/web, deploy/cart": {Manifests: "two"},
-		"deploys from 2 places":                         {Manifests: "kustomize"},
-		"a Job can be tested only after it is deployed": {Manifests: "job"},
-		"this may be a patch":                           {Manifests: "patch"},
-		"are for a Helm chart":                          {Manifests: "plain", Values: []string{"prod.yaml"}},
+		"add one of these to the command: deploy/web, deploy/cart": {Manifests: []string{"two"}},
+		"deploys from 2 places":                         {Manifests: []string{"kustomize"}},
+		"a Job can be tested only after it is deployed": {Manifests: []string{"job"}},
+		"this may be a patch":                           {Manifests: []string{"patch"}},
+		"are for a Helm chart":                          {Manifests: []string{"plain"}, Values: []string{"prod.yaml"}},
 		"write it as CONTAINER=IMAGE":                   {Images: []string{"web:2"}},
 		`"app=web:" given`:                              {Images: []string{"app=web:"}},
 		"container app is given twice":                  {Images: []string{"app=web:2", "app=web:3"}},
@@ -124,8 +126,8 @@ func TestReadChart(t *testing.T) {
 			"{name: migrate, annotations: {helm.sh/hook: pre-install}}", 1),
 	})
 	for want, c := range map[string]Config{
-		"deploy/shop web:1": {Manifests: "shop"},
-		"deploy/blue web:2": {Manifests: "shop", Values: []string{"shop/prod.yaml"}, HelmRelease: "blue"},
+		"deploy/shop web:1": {Manifests: []string{"shop"}},
+		"deploy/blue web:2": {Manifests: []string{"shop"}, Values: []string{"shop/prod.yaml"}, HelmRelease: "blue"},
 	} {
 		r, err := c.Read(t.Context(), Request{Namespace: "shop"})
 		if err != nil {
@@ -141,7 +143,7 @@ func TestVersionsHaveTheirOwnID(t *testing.T) {
 	inFolderWith(t, repository())
 	seen := map[string]bool{}
 	for _, c := range []Config{
-		{Manifests: "plain"}, {Manifests: "plain/web.yaml"}, {Manifests: "plain", Images: []string{"app=web:2"}},
+		{Manifests: []string{"plain"}}, {Manifests: []string{"plain/web.yaml"}}, {Manifests: []string{"plain"}, Images: []string{"app=web:2"}},
 	} {
 		first, err := c.Read(t.Context(), Request{})
 		again, _ := c.Read(t.Context(), Request{})

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/manifest"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
@@ -24,38 +25,43 @@ func nameOf(o unstructured.Unstructured) string {
 	return target.String()
 }
 
-// choose returns the workload with that name, or the only workload if the name is empty.
-func choose(objects []unstructured.Unstructured, name string) (unstructured.Unstructured, error) {
-	var none unstructured.Unstructured
-	workloads := slices.DeleteFunc(slices.Clone(objects), func(o unstructured.Unstructured) bool {
-		return nameOf(o) == ""
+// wanted returns the workloads with that name, or all workloads if the name is empty.
+func wanted(objects []manifest.Object, name string) []manifest.Object {
+	target, _ := deployed.ParseTarget("", name) // choose reports a wrong name
+	return slices.DeleteFunc(slices.Clone(objects), func(o manifest.Object) bool {
+		own := nameOf(o.Unstructured)
+		return own == "" || (name != "" && own != target.String())
 	})
-	names := lists.AppendNew(nil, lists.Map(workloads, nameOf)...)
+}
+
+// choose returns the workload with that name, or the only workload if the name is empty.
+func choose(objects []manifest.Object, name string) (manifest.Object, error) {
+	var none manifest.Object
+	var names []string
+	for _, o := range wanted(objects, "") {
+		names = lists.AppendNew(names, nameOf(o.Unstructured))
+	}
 	if len(names) == 0 {
-		return none, errors.New("there is no Deployment, StatefulSet, DaemonSet or Rollout; " +
-			"a Job can be tested only after it is deployed")
+		return none, errors.New("there is no Deployment, StatefulSet, DaemonSet or Rollout; add its manifest to the " +
+			"command, but a Job can be tested only after it is deployed")
 	}
 	if name == "" && len(names) > 1 {
 		return none, fmt.Errorf("there are %d workloads; add one of these to the command: %s",
 			len(names), strings.Join(names, ", "))
 	}
-	if name != "" {
-		target, err := deployed.ParseTarget("", name)
-		if err != nil {
-			return none, err
-		}
-		workloads = slices.DeleteFunc(workloads, func(o unstructured.Unstructured) bool {
-			return nameOf(o) != target.String()
-		})
+	if _, err := deployed.ParseTarget("", name); err != nil && name != "" {
+		return none, err
 	}
+	workloads := wanted(objects, name)
 	switch len(workloads) {
 	case 0:
 		return none, fmt.Errorf("there is no %s, only %s", name, strings.Join(names, ", "))
 	case 1:
-		return *workloads[0].DeepCopy(), nil
+		return workloads[0], nil
 	}
-	return none, fmt.Errorf("%s is there %d times; name the file or the folder of one environment",
-		nameOf(workloads[0]), len(workloads))
+	return none, fmt.Errorf("%s is there %d times; name the files and folders of one environment:\n  %s",
+		nameOf(workloads[0].Unstructured), len(workloads),
+		strings.Join(lists.Map(workloads, manifest.Object.Place), "\n  "))
 }
 
 // completeTemplate gives a Rollout the Pod template of its workloadRef, and makes texts of amounts such as "cpu: 1",
