@@ -42,8 +42,8 @@ func cloneWithChart(t *testing.T, private string) *clone {
 	must(t, os.MkdirAll(filepath.Join(c.Path, "chart", "templates"), 0o700))
 	c.write("chart/Chart.yaml", "apiVersion: v2\nname: web\nversion: 1.0.0\n")
 	c.write("chart/values.yaml", sized+"\n")
-	c.write("chart/templates/web.yaml", strings.Replace(webManifest, sized, "resources: {{ toJson .Values.resources }}", 1)+
-		"\n        args: [{{ required `no token` .Values.token }}]\n")
+	template := strings.Replace(webManifest, sized, "resources: {{ toJson .Values.resources }}", 1)
+	c.write("chart/templates/web.yaml", template+"\n        args: [{{ required `no token` .Values.token }}]\n")
 	c.write(".gitignore", "private.yaml\n")
 	c.write("private.yaml", private)
 	c.git("rm -q web.yaml")

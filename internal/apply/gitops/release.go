@@ -31,8 +31,8 @@ func narrowed(where sources.Where, release *trial.Release) sources.Where {
 	return where.InChart()
 }
 
-// renderedAsTested returns where with what the test has told Helm beside the files. The user's own --set comes last, and
-// so wins. A secret value was not stored, so a placeholder stands for it unless the user gives it again.
+// renderedAsTested returns where with what the test has told Helm beside the files. The user's own --set replaces a
+// stored value. A secret value was not stored, so a placeholder stands for that value.
 func renderedAsTested(where sources.Where, release *trial.Release) sources.Where {
 	if release == nil {
 		return where

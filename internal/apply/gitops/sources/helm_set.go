@@ -104,7 +104,8 @@ func setFlags(set []trial.HelmValue, hasMarkers bool) (flags []string) {
 	return flags
 }
 
-// withSetAdvice returns Helm's error without secret values. If the user installs the chart, it adds how to give a value.
+// withSetAdvice returns Helm's error without secret values. If the user installs the chart, it adds how to give
+// a value.
 func withSetAdvice(r *root, err error) error {
 	if !r.guessed() || errors.Is(err, errNoHelm) {
 		return err
@@ -122,7 +123,8 @@ func withSetAdvice(r *root, err error) error {
 	return fmt.Errorf("%s; %s", text, advice)
 }
 
-// withUncommitted adds to the error of an edit what sets resources, is stronger than the edited file, and is not in Git.
+// withUncommitted adds to the error of an edit the flags and the files outside Git that set resources, because these
+// may override the edited file.
 func (s *search) withUncommitted(err error) error {
 	r := s.workload.root
 	if !r.guessed() {

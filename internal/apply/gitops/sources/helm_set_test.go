@@ -50,8 +50,8 @@ func FuzzSetFlags(f *testing.F) {
 
 // chartWith returns the place of a chart with one template. more are the names and contents of further files.
 func chartWith(t *testing.T, template string, more ...string) Where {
-	root := checkoutOf(t, with(files{"chart/Chart.yaml": aChart["chart/Chart.yaml"], "chart/templates/web.yaml": template,
-		"chart/values.yaml": "resources: {}\n"}, more...))
+	plain := with(aChart, "chart/templates/all.yaml", template, "chart/values.yaml", "resources: {}\n")
+	root := checkoutOf(t, with(plain, more...))
 	return Where{Root: root, Path: filepath.Join(root, "chart"), Release: "web"}.InChart()
 }
 
