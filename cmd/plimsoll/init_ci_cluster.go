@@ -51,11 +51,7 @@ func (a *app) releaseOfStage(ctx context.Context, c session.Config) (ci.Release,
 	for _, flag := range c.Release.Images {
 		r.Container, r.Image, _ = strings.Cut(flag, "=")
 	}
-	helm := c.Release
-	helm.Manifests = nil
-	helm.Images = nil
-	r.Flags = helm.Arguments() + shell.Flag("-n", *c.Cluster.Kubectl.Namespace) +
-		shell.Flag("--context", *c.Cluster.Kubectl.Context)
+	r.Flags = flagsOfStage(c)
 	if err := r.Check(); err != nil {
 		return r, usage(err)
 	}
@@ -75,7 +71,17 @@ func (a *app) releaseOfStage(ctx context.Context, c session.Config) (ci.Release,
 	}
 	r.Manifests = c.ManifestsOfWorkload()
 	r.File = c.ScenarioFile()
+	r.Flags = flagsOfStage(c) // only the rendered chart shows all secret values of --set
 	return r, nil
+}
+
+// flagsOfStage returns the flags of the chart and of the cluster, which the pipeline repeats.
+func flagsOfStage(c session.Config) string {
+	helm := c.Release
+	helm.Manifests = nil
+	helm.Images = nil
+	return helm.Arguments() + shell.Flag("-n", *c.Cluster.Kubectl.Namespace) +
+		shell.Flag("--context", *c.Cluster.Kubectl.Context)
 }
 
 // sayWhatStageLacks tells the user what to do before the pipeline can pass.

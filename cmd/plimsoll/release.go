@@ -18,7 +18,11 @@ func takeRelease(c *cobra.Command, config *session.Config) {
 	f.StringArrayVar(&next.Images, "set-image", nil,
 		"test another `image` of the application, written as CONTAINER=IMAGE; can be repeated")
 	f.StringArrayVar(&next.Values, "values", nil, "with a Helm chart: a `file` of values; can be repeated")
+	f.StringArrayVar(&next.SetFlags.Set, "set", nil,
+		"with a Helm chart: a value as `KEY=VALUE`, as in Helm; can be repeated")
+	f.StringArrayVar(&next.SetFlags.SetString, "set-string", nil,
+		"with a Helm chart: like --set, but the value in `KEY=VALUE` stays a string")
 	f.StringVar(&next.HelmRelease, "release", "",
-		"with a Helm chart: the `name` of its release (default: the name of its folder)")
+		"with a Helm chart: the `name` of its release (default: the installed release, or the name of its folder)")
 	c.Long += releaseHelp
 }

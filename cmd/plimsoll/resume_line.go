@@ -11,7 +11,7 @@ import (
 
 // unrepeatable arguments may hold a secret, end the flags, or read a pipe.
 var unrepeatable = regexp.MustCompile(
-	`^--(token|prometheus-header)(=|$)|://.*[@?]|^--?$|^(-f=?|--file=)-$|/dev/(stdin|fd/\d+)$`)
+	`^--(token|prometheus-header|set|set-string)(=|$)|://.*[@?]|^--?$|^(-f=?|--file=)-$|/dev/(stdin|fd/\d+)$`)
 
 // resumeLine is the command line with --resume, ready to be pasted. It is empty if it may not be printed.
 func resumeLine(args []string) string {

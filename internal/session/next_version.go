@@ -26,7 +26,14 @@ func (c Config) ReadRelease(ctx context.Context, say func(string)) (Config, erro
 	if err != nil {
 		return c, err
 	}
-	request := release.Request{Object: cmp.Or(c.Object, c.objectOfFile()), Namespace: namespace, Piped: c.Piped}
+	ofFile := c.workloadOfFile()
+	request := release.Request{
+		Object: cmp.Or(c.Object, ofFile.Object), Namespace: cmp.Or(ofFile.Namespace, namespace), Piped: c.Piped,
+		FollowsManifests: ofFile.Namespace == "" && !c.Cluster.NamesNamespace(),
+	}
+	if c.Release.Purpose != release.ForPipeline { // a pipeline is written without its cluster
+		request.Cluster = release.ClusterOf(ctx, c.Cluster.Connect)
+	}
 	read, err := c.Release.Read(ctx, request)
 	if err != nil {
 		return c, err
@@ -40,6 +47,7 @@ func (c Config) ReadRelease(ctx context.Context, say func(string)) (Config, erro
 	if !c.Cluster.NamesNamespace() {
 		c.Cluster.InNamespace = read.Namespace
 	}
+	c.Release = c.Release.WithChart(read.Chart)
 	c.next = &read
 	c.Cluster.Next = &read.NextVersion
 	return c, nil
@@ -48,14 +56,14 @@ func (c Config) ReadRelease(ctx context.Context, say func(string)) (Config, erro
 // ManifestsOfWorkload returns the file or folder in which ReadRelease has found the workload.
 func (c Config) ManifestsOfWorkload() string { return c.next.Source }
 
-// objectOfFile returns the workload that the user's scenario file names, or "" if there is none to read.
-func (c Config) objectOfFile() string {
+// workloadOfFile returns the workload that the user's scenario file names. It is zero if there is no file to read.
+func (c Config) workloadOfFile() scenarios.Workload {
 	if c.File == "" {
-		return ""
+		return scenarios.Workload{}
 	}
 	files := Files{LookupEnv: c.LookupEnv, Piped: c.Piped, Warn: func(string) {}, Lenient: true}
 	file, _, _ := files.Read(c.File) // the run reports the error
-	return file.Workload.Object
+	return file.Workload
 }
 
 // readRelease reads the version that is not deployed, if the user has named one.
@@ -86,12 +94,19 @@ func (c Config) besideManifests(name string) string {
 	return name
 }
 
-// runsElsewhere reports whether the namespace that the manifests name has the workload, as far as the user may look.
-func (c Config) runsElsewhere(ctx context.Context, w scenarios.Workload) bool {
-	if w.Namespace = c.Production().ProductionNamespace(w); w.Namespace == "" {
+// isNewService reports whether nothing suggests that the workload runs anywhere. Only then may apply lower its values
+// without production's history, so an answer that rests on a guessed name or on a refused call does not count.
+func (r *run) isNewService(ctx context.Context, w scenarios.Workload) bool {
+	chart := r.next.Chart
+	if !r.bed.undeployed || len(r.history.Demands) > 0 || chart.Doubt != "" {
 		return false
 	}
-	return c.Cluster.Has(ctx, w)
+	production := r.Production()
+	if w.Namespace = production.ProductionNamespace(w); w.Namespace != "" {
+		return !chart.NameIsGuess && r.Cluster.Lacks(ctx, w)
+	}
+	namesPrometheus := production.HasPrometheus() && !r.discovery.Found
+	return !chart.NameIsGuess || !namesPrometheus
 }
 
 // describeRelease returns what the result has to know of the tested version, or nil if the deployed one is tested.
@@ -100,14 +115,16 @@ func (r *run) describeRelease(ctx context.Context) *trial.Release {
 		return nil
 	}
 	w := r.bed.file.Workload
+	chart := r.next.Chart
 	described := &trial.Release{
-		Manifests: r.next.Source, Values: r.Release.Values, HelmRelease: r.next.HelmRelease,
+		Manifests: r.next.Source, Values: r.Release.Values, HelmRelease: chart.Release,
+		Set: chart.Set, KubeVersion: chart.Capabilities.Version, APIVersions: chart.Capabilities.APIs,
 		Namespace: r.Production().ProductionNamespace(w), Replaced: r.bed.replacedImages, Deployed: !r.bed.undeployed,
 	}
 	if len(r.Release.Manifests) > 1 {
 		described.AllManifests = r.Release.Paths()
 	}
-	described.New = r.bed.undeployed && len(r.history.Demands) == 0 && !r.runsElsewhere(ctx, w)
+	described.New = r.isNewService(ctx, w)
 	// A Prometheus that was only found in this cluster may hold the history of a staging cluster.
 	ofProduction := !r.discovery.Found || described.Namespace != ""
 	described.ProductionHistory = ofProduction && slices.ContainsFunc(r.history.Demands, func(d live.Demand) bool {

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"net/url"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
@@ -59,13 +61,14 @@ func (c Config) Namespace() (string, error) {
 // NamesNamespace reports whether the user has chosen the namespace, and has not left it to the kubeconfig.
 func (c Config) NamesNamespace() bool { return c.InNamespace != "" || *c.kubectl().Namespace != "" }
 
-// Has reports whether the cluster has the workload in w.Namespace. It returns false if the user may not look there.
-func (c Config) Has(ctx context.Context, w scenarios.Workload) bool {
+// Lacks reports whether the cluster says that w.Namespace has no such workload. It returns false if the user may not
+// look there.
+func (c Config) Lacks(ctx context.Context, w scenarios.Workload) bool {
 	client, err := c.Connect(ctx)
 	if err == nil {
 		_, err = client.Workload(ctx, w.Namespace, w.Object)
 	}
-	return err == nil
+	return apierrors.IsNotFound(err)
 }
 
 // Describe reads what a scenario file needs from an object, such as deploy/web.

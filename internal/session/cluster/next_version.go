@@ -55,6 +55,9 @@ func (b *planLines) version(v *kube.VersionPlan) {
 	if len(v.Images) > 0 {
 		b.line("images", "%s", reports.Clean(strings.Join(v.Images, ", ")))
 	}
+	if v.Chart != "" {
+		b.line("chart", "%s", reports.Clean(v.Chart))
+	}
 	if v.AbsentAccount != "" {
 		b.line("account", "the namespace has no ServiceAccount %s yet, so the copy runs as the default account",
 			reports.Clean(v.AbsentAccount))

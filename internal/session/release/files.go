@@ -25,11 +25,11 @@ func (c Config) name() string { return strings.Join(lists.Map(c.Manifests, input
 
 // checkHelmFlags refuses the flags of a chart if the manifests can't be one.
 func (c Config) checkHelmFlags() error {
-	if len(c.Values) == 0 && c.HelmRelease == "" {
+	if len(c.Values) == 0 && c.HelmRelease == "" && !c.SetFlags.Given() {
 		return nil
 	}
 	if !slices.ContainsFunc(c.Manifests, isChart) {
-		return errors.New("--values and --release are for a Helm chart; name the folder with its Chart.yaml")
+		return errors.New("--set, --values and --release are for a Helm chart; name the folder with its Chart.yaml")
 	}
 	return nil
 }
@@ -54,8 +54,8 @@ type contents struct {
 	// source is the path that leads "apply --to" to these objects.
 	source string
 	// usual is the workload that is meant if the user names none. It may be empty.
-	usual       string
-	helmRelease string
+	usual string
+	chart Chart
 }
 
 // read returns the objects of one file, pipe, folder, overlay or chart.
@@ -83,7 +83,7 @@ func (c Config) read(ctx context.Context, path string, request Request) (content
 
 // readRendered returns the objects of an overlay or a chart.
 func (c Config) readRendered(ctx context.Context, path string, request Request) (contents, error) {
-	var places []sources.Rendered
+	var places []place
 	var err error
 	source := path
 	if file := rootKustomization(path); file != "" {
@@ -140,9 +140,9 @@ func (c Config) readFolder(ctx context.Context, folder string, request Request) 
 	})
 	var unrendered error
 	if len(own) == 0 && (len(workloads) == 0 || len(t.rendered) > 0) {
-		var places []sources.Rendered
+		var places []place
 		places, unrendered = c.placesOrAll(ctx, folder, request)
-		if slices.ContainsFunc(places, func(p sources.Rendered) bool { return p.Plain == "" }) {
+		if slices.ContainsFunc(places, func(p place) bool { return p.Plain == "" }) {
 			found, err := contentsOf(folder, places)
 			found.Warnings = append(found.Warnings, settingsLeftOut(t.Objects, found.Objects, request.Object)...)
 			return found, err
@@ -193,7 +193,7 @@ func checkNotEncrypted(objects []manifest.Object) error {
 
 // placesOrAll returns the places that have the wanted workload. If none has it, placesOrAll returns the places of all
 // workloads, so that the error can list the workloads.
-func (c Config) placesOrAll(ctx context.Context, path string, request Request) ([]sources.Rendered, error) {
+func (c Config) placesOrAll(ctx context.Context, path string, request Request) ([]place, error) {
 	places, err := c.places(ctx, path, request)
 	if err != nil || len(places) > 0 || request.Object == "" {
 		return places, err
@@ -203,7 +203,7 @@ func (c Config) placesOrAll(ctx context.Context, path string, request Request) (
 }
 
 // places renders the overlays, charts and files at path that have the wanted workload.
-func (c Config) places(ctx context.Context, path string, request Request) ([]sources.Rendered, error) {
+func (c Config) places(ctx context.Context, path string, request Request) ([]place, error) {
 	where := sources.Where{Path: path}
 	if isChart(path) {
 		where.Values = c.Values
@@ -218,16 +218,16 @@ func (c Config) places(ctx context.Context, path string, request Request) ([]sou
 		want.Kind = target.Name
 		want.Name = target.Object
 	}
-	return sources.Render(ctx, where, want)
+	return c.renderAsInstalled(ctx, where, want, request)
 }
 
 // contentsOf returns the objects of the only place. Several places are an error, which lists them.
-func contentsOf(source string, places []sources.Rendered) (contents, error) {
+func contentsOf(source string, places []place) (contents, error) {
 	if len(places) > 1 {
-		names := lists.Map(places, func(p sources.Rendered) string { return p.Place })
+		names := lists.Map(places, func(p place) string { return p.Place })
 		return contents{}, fmt.Errorf("%s deploys from %d places; name the folder or file of one:\n  %s",
 			source, len(places), strings.Join(names, "\n  "))
 	}
 	set, err := manifest.Parse(places[0].Place, places[0].YAML)
-	return contents{Set: set, source: source, helmRelease: places[0].HelmRelease}, err
+	return contents{Set: set, source: source, chart: places[0].chart}, err
 }

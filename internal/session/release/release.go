@@ -1,5 +1,5 @@
 // Package release reads the version of a workload that a team would deploy: plain manifests, a Kustomize overlay or a
-// Helm chart, and the images that replace theirs. It asks no cluster.
+// Helm chart, and the images that replace theirs. Only for a chart does it ask the cluster.
 package release
 
 import (
@@ -12,6 +12,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
@@ -19,6 +20,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // Config names a version that is not deployed. The zero value names none.
@@ -28,6 +30,9 @@ type Config struct {
 	// Values are the files of values for a chart, and HelmRelease is the name of its release.
 	Values      []string
 	HelmRelease string
+	// SetFlags are further values for a chart. printedSet has the same without the secret ones, once they are known.
+	SetFlags   sources.SetFlags
+	printedSet []trial.HelmValue
 	// Images are written as CONTAINER=IMAGE.
 	Images  []string
 	Purpose Purpose
@@ -47,7 +52,7 @@ const (
 
 // Given reports whether c names anything.
 func (c Config) Given() bool {
-	return len(c.Manifests) > 0 || len(c.Images) > 0 || len(c.Values) > 0 || c.HelmRelease != ""
+	return len(c.Manifests) > 0 || len(c.Images) > 0 || len(c.Values) > 0 || c.HelmRelease != "" || c.SetFlags.Given()
 }
 
 // Paths returns the manifests as a later command can name them. One "-" stands for all pipes, whose names die with
@@ -72,7 +77,7 @@ func (c Config) Arguments() string {
 	for _, file := range c.Values {
 		text += shell.Flag("--values", file)
 	}
-	text += shell.Flag("--release", c.HelmRelease)
+	text += c.setArguments() + shell.Flag("--release", c.HelmRelease)
 	for _, image := range c.Images {
 		text += shell.Flag("--set-image", image)
 	}
@@ -85,6 +90,10 @@ type Request struct {
 	Object string
 	// Namespace is the namespace for which a chart is rendered.
 	Namespace string
+	// FollowsManifests is true if a namespace that the manifests name becomes the namespace of the test.
+	FollowsManifests bool
+	// Cluster is asked about a chart. If it is nil, a chart is rendered for Helm's built-in cluster.
+	Cluster *Cluster
 	// Piped has the content of the manifests that are pipes.
 	Piped input.Piped
 }
@@ -96,13 +105,13 @@ type Release struct {
 	Object, Namespace string
 	// Source is the file or folder that has the workload, or "-" for a pipe. It is empty without manifests.
 	Source string
-	// HelmRelease is the name under which a chart was rendered; it may be empty.
-	HelmRelease string
+	// Chart says how a chart was rendered.
+	Chart Chart
 	// Warnings say what is odd in the manifests.
 	Warnings []string
 }
 
-// Read returns the version that c names. Each error is a mistake in the user's flags or files.
+// Read returns the version that c names. An error is bad input, unless the cluster has failed.
 func (c Config) Read(ctx context.Context, request Request) (Release, error) {
 	r := Release{Object: request.Object}
 	var err error
@@ -114,7 +123,7 @@ func (c Config) Read(ctx context.Context, request Request) (Release, error) {
 	}
 	if len(c.Manifests) > 0 {
 		if err := r.readManifests(ctx, c, request); err != nil {
-			return r, fault.BadInput(err)
+			return r, classified(err)
 		}
 	}
 	r.ID = r.digest()
@@ -155,7 +164,11 @@ func (r *Release) readManifests(ctx context.Context, c Config, request Request) 
 	})
 	home, _ := lists.Find(parts, func(p contents) bool { return len(wanted(p.Objects, r.Object)) > 0 })
 	r.Source = home.source
-	r.HelmRelease = home.helmRelease
+	r.Chart = home.chart
+	r.ChartLine = home.chart.Description()
+	if warning := home.chart.Warning(); warning != "" {
+		r.Warnings = append(r.Warnings, warning)
+	}
 	err = completeTemplate(r.Workload, r.Others)
 	if err == nil && c.Purpose != ForScenarioFile {
 		err = r.checkImages()

@@ -179,6 +179,8 @@ type VersionPlan struct {
 	InitContainers []string
 	// Images has a line such as "app runs shop/web:2" for each container that gets another image.
 	Images []string
+	// Chart says how a chart was rendered; it may be empty.
+	Chart string
 	// Temporary are like "ConfigMap web".
 	Temporary []string
 	// AbsentAccount is the ServiceAccount of the manifests that the copy does without; it may be empty.

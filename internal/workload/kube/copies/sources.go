@@ -214,6 +214,7 @@ func (k *Copy) versionPlan() *kube.VersionPlan {
 	}
 	p := &kube.VersionPlan{Deployed: k.IsDeployed(), Temporary: k.temporaryNames, AbsentAccount: k.absentAccount}
 	spec := k.Pod().Spec
+	p.Chart = k.Next().ChartLine
 	p.InitContainers = deployed.ContainerNames(spec.InitContainers)
 	for _, c := range slices.Concat(spec.Containers, spec.InitContainers) {
 		if _, replaced := k.ReplacedImages()[c.Name]; replaced {

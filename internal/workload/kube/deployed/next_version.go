@@ -29,6 +29,8 @@ type NextVersion struct {
 	Others []unstructured.Unstructured
 	// Images replace those of the containers that have these names.
 	Images map[string]string
+	// ChartLine says for the plan how a chart was rendered. It is empty for other manifests.
+	ChartLine string
 	// ID tells versions apart, so that two pull requests can be tested at the same time.
 	ID string
 }

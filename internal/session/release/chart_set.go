@@ -1,0 +1,95 @@
+package release
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
+	"github.com/plimsoll/plimsoll/internal/display/shell"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// withoutSecrets returns the values of --set as they may be printed and stored. A value is secret if its key or its
+// form says so, or if the chart puts it into a Secret or into a setting that is named like a password.
+func withoutSecrets(set []trial.HelmValue, rendered []unstructured.Unstructured) []trial.HelmValue {
+	secret, public := textsOf(rendered)
+	set = slices.Clone(set)
+	for i, v := range set {
+		value := sources.PlainValue(v)
+		parts := []string{value}
+		if strings.HasPrefix(value, "{") {
+			parts = strings.Split(strings.Trim(value, "{}"), ",")
+		}
+		isInSecret := slices.ContainsFunc(parts, func(part string) bool {
+			return occursIn(secret, part) && !occursIn(public, part)
+		})
+		if v.Secret || (isInSecret && !sources.IsSwitch(v)) {
+			set[i].Secret = true
+			set[i].Value = ""
+		}
+	}
+	return set
+}
+
+// occursIn reports whether one of the texts has value as a whole word, so that "3" is not found in a random password.
+func occursIn(texts []string, value string) bool {
+	word, err := regexp.Compile(`(^|[^\pL\pN])` + regexp.QuoteMeta(value) + `($|[^\pL\pN])`)
+	if err != nil { // the value is no UTF-8
+		return slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(text, value) })
+	}
+	return slices.ContainsFunc(texts, word.MatchString)
+}
+
+// textsOf returns the settings of the objects that are secret, and the names and images, which every result shows.
+func textsOf(rendered []unstructured.Unstructured) (secret, public []string) {
+	for _, o := range rendered {
+		public = append(public, o.GetName())
+		for key, value := range deployed.DataOf(objects.Of(o.Object)) {
+			if o.GetKind() == deployed.SecretKind || scenarios.SecretName(key) {
+				secret = append(secret, value)
+			}
+		}
+		for _, c := range objects.ContainersAt(o.Object, "spec", "template", "spec") {
+			public = append(public, objects.Of(c).Text("image"))
+			for _, variable := range objects.MapsAt(c, "env") {
+				if scenarios.SecretName(objects.Of(variable).Text("name")) {
+					secret = append(secret, objects.Of(variable).Text("value"))
+				}
+			}
+		}
+	}
+	return secret, public
+}
+
+// WithChart returns c with what the rendering has shown, so that Arguments prints no secret value.
+func (c Config) WithChart(chart Chart) Config {
+	c.printedSet = chart.Set
+	return c
+}
+
+var notInVariableName = regexp.MustCompile(`[^A-Z0-9]+`)
+
+// setArguments returns the flags --set and --set-string for a printed command. A variable of the shell stands for each
+// secret value, and the command stops if that variable is not set.
+func (c Config) setArguments() string {
+	set := c.printedSet
+	if set == nil {
+		set, _ = c.SetFlags.Parse() // Read reports a mistake
+	}
+	text := ""
+	for _, v := range set {
+		word := shell.Word(v.Key + "=" + v.Value)
+		if v.Secret {
+			variable := "SET_" + strings.Trim(notInVariableName.ReplaceAllString(strings.ToUpper(v.Key), "_"), "_")
+			word = shell.Word(v.Key+"=") + `"${` + variable + `:?}"`
+		}
+		text += " " + sources.SetFlagOf(v) + " " + word
+	}
+	return text
+}
