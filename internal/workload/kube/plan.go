@@ -42,6 +42,10 @@ type Plan struct {
 	// SharedNames are labels that name the copy and the live Pods as one service.
 	Monitored   bool
 	SharedNames []string
+	// Hosts are those that the settings of the copy name.
+	Hosts deployed.Hosts
+	// Lacks has a sentence for each thing that the workload has or would get, and that the copy does without.
+	Lacks []string
 	// Version is nil if the copy runs the deployed version.
 	Version *VersionPlan
 	// Stateful: the copy is of a StatefulSet, whose Pods may form a cluster of their own.
@@ -183,6 +187,8 @@ type VersionPlan struct {
 	Chart string
 	// Temporary are like "ConfigMap web".
 	Temporary []string
+	// Secrets has a sentence for each Secret of the manifests that takes its values from the namespace.
+	Secrets []string
 	// AbsentAccount is the ServiceAccount of the manifests that the copy does without; it may be empty.
 	AbsentAccount string
 }

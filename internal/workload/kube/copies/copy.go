@@ -45,6 +45,10 @@ type Copy struct {
 	// temporary are the copies of the manifests' ConfigMaps and Secrets, and temporaryNames name their originals.
 	temporary      []objects.Object
 	temporaryNames []string
+	// secretLines say which Secrets of the manifests take their values from the namespace, and sourceLacks which values
+	// the copy does without.
+	secretLines, sourceLacks []string
+	hosts                    deployed.Hosts
 	// absentAccount is the ServiceAccount that only the manifests have; it may be empty.
 	absentAccount string
 }
@@ -70,14 +74,7 @@ func OpenCopy(
 	if !c.isMonitored() {
 		separateMetrics(c.manifest)
 	}
-	patch := k.File().Workload.CopyPatch.Reveal()
-	sources := k.SettingSources(ctx, patch != "")
-	if c.podSettings = sources.Resolve(c.Pod().Spec); patch != "" {
-		if err := c.patch(patch, sources); err != nil {
-			return nil, fault.BadInput(fmt.Errorf("workload.copy_patch: %w", err))
-		}
-	}
-	if err := c.bringSources(ctx); err != nil {
+	if err := c.chooseSettings(ctx); err != nil {
 		return nil, err
 	}
 	if options.FromInside && k.File().Workload.Port > 0 {
@@ -86,11 +83,32 @@ func OpenCopy(
 	return c, nil
 }
 
+// chooseSettings gives the copy's Pod the user's patch and the ConfigMaps and Secrets of the manifests, and finds the
+// hosts that the Pod's settings then name.
+func (k *Copy) chooseSettings(ctx context.Context) error {
+	patch := k.File().Workload.CopyPatch.Reveal()
+	sources := k.SettingSources(ctx, patch != "")
+	unpatched := k.Pod().Spec
+	k.podSettings = sources.Resolve(unpatched)
+	if patch != "" {
+		if err := k.patch(patch, sources); err != nil {
+			return fault.BadInput(fmt.Errorf("workload.copy_patch: %w", err))
+		}
+	} else if k.Next() != nil {
+		sources = k.SettingSources(ctx, true) // the address of a database is often in a Secret
+	}
+	k.hosts = k.Hosts(ctx, sources, k.Pod().Spec, unpatched)
+	return k.bringSources(ctx)
+}
+
 // Pod returns the Pod template of the copy as it is before any trial.
 func (k *Copy) Pod() core.PodTemplateSpec {
 	t, _ := k.manifest.Template() // OpenCopy has checked it
 	return t
 }
+
+// NamedHosts returns the hosts that the settings of the copy name.
+func (k *Copy) NamedHosts() []deployed.Host { return k.hosts.Named }
 
 // PlannedObject returns the manifest of the copy's Deployment before any trial has changed it.
 func (k *Copy) PlannedObject(context.Context) (objects.Object, error) { return k.manifest, nil }
@@ -111,6 +129,8 @@ func (k *Copy) AddToPlan(ctx context.Context, p *kube.Plan, _ bool) error {
 	p.Policies = k.Policies()
 	p.Unseen = k.policies.unseen
 	p.Version = k.versionPlan()
+	p.Hosts = k.hosts
+	p.Lacks = k.lacks(ctx)
 	p.Monitored = k.isMonitored()
 	p.SharedNames = k.sharedNames()
 	services, _ := k.ServicesSelecting(ctx, k.Template()) // none if this user may not see them

@@ -1,6 +1,7 @@
 package copies
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -9,6 +10,7 @@ import (
 
 	core "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
@@ -57,7 +59,7 @@ func sourceReferences(field string, value any) []sourceReference {
 		switch field {
 		case "configMap", "configMapRef", "configMapKeyRef":
 			r.kind = deployed.ConfigMapKind
-		case "secret", "secretRef", "secretKeyRef", "imagePullSecrets", "nodePublishSecretRef":
+		case "secret", "secretRef", "secretKeyRef", "imagePullSecrets", "nodePublishSecretRef", "azureFile":
 			r.kind = deployed.SecretKind
 		}
 		if value["secretName"] != nil {
@@ -88,8 +90,13 @@ func (k *Copy) bringSources(ctx context.Context) error {
 	spec, _ := objects.Path{"spec", "template", "spec"}.At(k.manifest.Object).(map[string]any)
 	missing := k.chooseAccount(ctx, spec)
 	for _, r := range sourceReferences("spec", spec) {
-		missing = lists.AppendNew(missing, k.bringSource(ctx, r)...)
+		lacking, err := k.bringSource(ctx, r)
+		if err != nil {
+			return err
+		}
+		missing = lists.AppendNew(missing, lacking...)
 	}
+	missing = append(missing, k.missingReferences(ctx)...)
 	missing = append(missing, k.missingServices(ctx)...)
 	if len(missing) == 0 {
 		return nil
@@ -99,31 +106,71 @@ func (k *Copy) bringSources(ctx context.Context) error {
 		k.Original(), namespace, strings.Join(missing, "\n  ")))
 }
 
-// bringSource points the reference r at a temporary copy if the manifests contain its ConfigMap or Secret. It returns
-// what is missing: the whole source, or some of its keys. A source that the user may not read counts as present, and
-// the kubelet will report it if it is not.
-func (k *Copy) bringSource(ctx context.Context, r sourceReference) (missing []string) {
+// bringSource points the reference r at a temporary copy if the manifests add something to its ConfigMap or Secret. It
+// returns what is missing: the whole source, or some of its keys. A source that the user may not read counts as
+// present, and the kubelet will report it if it is not.
+func (k *Copy) bringSource(ctx context.Context, r sourceReference) (missing []string, _ error) {
 	name := r.name()
-	o, brought := k.Next().FindSource(r.kind, name)
-	var err error
-	if brought {
-		r.fields[r.nameKey] = k.addTemporary(o)
-	} else if !r.optional {
-		o, err = k.sourceStore(r.kind).Read(ctx, name)
+	source, brought, err := k.ReadBroughtSource(ctx, r.kind, name)
+	switch {
+	case apierrors.IsForbidden(err):
+		k.sourceLacks = lists.AppendNew(k.sourceLacks, fmt.Sprintf("the manifests' Secret %s: you may not get Secrets, "+
+			"so the copy uses the namespace's as it is. If there is none, create it first", name))
+		return nil, nil
+	case err != nil:
+		return nil, err
+	case brought:
+		k.describeSecret(source, r.keys())
+		if !source.InNamespace || len(source.Keys) > 0 {
+			r.fields[r.nameKey] = k.addTemporary(source.Object)
+		}
+	default:
+		if namespace := k.Next().OnlyElsewhere(r.kind, name); namespace != "" {
+			k.sourceLacks = lists.AppendNew(k.sourceLacks,
+				fmt.Sprintf("the manifests' %s %s, which is for namespace %s", r.kind, name, namespace))
+		}
+		if !r.optional {
+			source.Object, err = k.sourceStore(r.kind).Read(ctx, name)
+		}
 	}
 	switch {
 	case r.optional:
 	case apierrors.IsNotFound(err):
-		missing = append(missing, r.kind+" "+name)
+		text := r.kind + " " + name
+		if why := k.Next().WhyNotBrought(r.kind, name); why != "" {
+			text += ": " + why
+		}
+		missing = append(missing, text)
 	case err == nil:
-		data := deployed.DataOf(o)
+		data := deployed.DataOf(source.Object)
 		for _, key := range r.keys() {
 			if _, has := data[key]; !has {
 				missing = append(missing, fmt.Sprintf("the key %s in %s %s", key, r.kind, name))
 			}
 		}
 	}
-	return missing
+	return missing, nil
+}
+
+// describeSecret notes for the plan where the values of a Secret come from, and which of the keys in use hold only a
+// placeholder. If inUse is empty, the Pod uses all keys. A ConfigMap needs no note.
+func (k *Copy) describeSecret(source deployed.BroughtSource, inUse []string) {
+	if source.GetKind() != deployed.SecretKind {
+		return
+	}
+	if source.InNamespace {
+		text := "Secret " + source.GetName() + " keeps the values of the namespace"
+		if len(source.Keys) > 0 {
+			text += "; the manifests add " + strings.Join(source.Keys, ", ")
+		}
+		k.secretLines = lists.AppendNew(k.secretLines, text)
+	}
+	for _, key := range source.Placeholders() {
+		if len(inUse) == 0 || slices.Contains(inUse, key) {
+			k.sourceLacks = lists.AppendNew(k.sourceLacks, fmt.Sprintf("a value for %s of Secret %s: "+
+				"the manifests have a placeholder. Put the value into the namespace's Secret", key, source.GetName()))
+		}
+	}
 }
 
 // sourceStore returns the ConfigMaps or the Secrets of the namespace.
@@ -164,7 +211,8 @@ func (k *Copy) createTemporary(ctx context.Context, owner objects.Object, dryRun
 // manifests have it. If only the manifests have the account, it changes spec to use the namespace's default account,
 // because a test creates no account and grants no rights.
 func (k *Copy) chooseAccount(ctx context.Context, spec map[string]any) (missing []string) {
-	name := objects.Of(spec).Text("serviceAccountName")
+	// The field serviceAccount is a deprecated alias, which the API server still accepts.
+	name := cmp.Or(objects.Of(spec).Text("serviceAccountName"), objects.Of(spec).Text("serviceAccount"))
 	if name == "" {
 		return nil
 	}
@@ -187,6 +235,36 @@ func (k *Copy) chooseAccount(ctx context.Context, spec map[string]any) (missing 
 	return nil
 }
 
+// missingReferences returns the other objects that the Pod can't start without, and that only the manifests have.
+func (k *Copy) missingReferences(ctx context.Context) (missing []string) {
+	check := func(kind string, name *string) {
+		if name == nil {
+			return
+		}
+		if o, brought := k.Next().Find(kind, *name); brought && k.namespaceLacks(ctx, o) {
+			missing = lists.AppendNew(missing, kind+" "+*name+": the manifests have it, but a test does not apply it")
+		}
+	}
+	spec := k.Pod().Spec
+	for _, claim := range spec.ResourceClaims {
+		check("ResourceClaim", claim.ResourceClaimName)
+		check("ResourceClaimTemplate", claim.ResourceClaimTemplateName)
+	}
+	for _, v := range spec.Volumes {
+		if v.CSI != nil {
+			check("SecretProviderClass", new(v.CSI.VolumeAttributes["secretProviderClass"]))
+		}
+	}
+	return missing
+}
+
+// namespaceLacks reports whether the namespace is known to have no object with the kind and the name of o.
+func (k *Copy) namespaceLacks(ctx context.Context, o objects.Object) bool {
+	resource, _ := apimeta.UnsafeGuessKindToResource(o.GroupVersionKind())
+	_, err := objects.StoreOf(k.Client(), resource, k.Original().Namespace).Read(ctx, o.GetName())
+	return apierrors.IsNotFound(err)
+}
+
 // missingServices returns the Services of the manifests that the Pod's settings name as a host, and that the namespace
 // lacks. A chart may bring its own database, which a test does not start.
 func (k *Copy) missingServices(ctx context.Context) (missing []string) {
@@ -199,7 +277,12 @@ func (k *Copy) missingServices(ctx context.Context) (missing []string) {
 		if slices.ContainsFunc(own, hasName) || slices.ContainsFunc(k.podSettings.Services, hasName) {
 			continue
 		}
-		if setting, found := k.podSettings.SettingWithHost(s.Name); found {
+		setting, found := k.podSettings.SettingForService(s.Name)
+		if host, isNamed := lists.Find(k.hosts.Named, func(h deployed.Host) bool { return h.Service == s.Name }); isNamed {
+			setting = host.Setting
+			found = true
+		}
+		if found {
 			missing = append(missing, fmt.Sprintf("Service %s, which %s names", s.Name, setting))
 		}
 	}
@@ -213,6 +296,7 @@ func (k *Copy) versionPlan() *kube.VersionPlan {
 		return nil
 	}
 	p := &kube.VersionPlan{Deployed: k.IsDeployed(), Temporary: k.temporaryNames, AbsentAccount: k.absentAccount}
+	p.Secrets = k.secretLines
 	spec := k.Pod().Spec
 	p.Chart = k.Next().ChartLine
 	p.InitContainers = deployed.ContainerNames(spec.InitContainers)

@@ -3,7 +3,6 @@ package deployed
 import (
 	"cmp"
 	"context"
-	"encoding/base64"
 	"fmt"
 	"maps"
 	"slices"
@@ -33,6 +32,53 @@ type NextVersion struct {
 	ChartLine string
 	// ID tells versions apart, so that two pull requests can be tested at the same time.
 	ID string
+	// elsewhere are the objects that inNamespace has taken out of Others.
+	elsewhere []unstructured.Unstructured
+}
+
+// namespace returns the namespace for which the manifests are written, or "" if they name none. The version may be nil.
+func (v *NextVersion) namespace() string {
+	if v == nil || v.Workload == nil {
+		return ""
+	}
+	return v.Workload.GetNamespace()
+}
+
+// inNamespace returns the version for a test in this namespace. It keeps the objects that are deployed together with
+// the workload, and those of the test's namespace, which win over others of the same name. The version may be nil.
+func (v *NextVersion) inNamespace(namespace string) *NextVersion {
+	if v == nil {
+		return nil
+	}
+	tested := *v
+	tested.Others = nil
+	var local []unstructured.Unstructured
+	for _, o := range v.Others {
+		switch o.GetNamespace() {
+		case namespace:
+			local = append(local, o)
+		case "", v.namespace():
+			tested.Others = append(tested.Others, o)
+		default:
+			tested.elsewhere = append(tested.elsewhere, o)
+		}
+	}
+	tested.Others = append(tested.Others, local...) // the last object of a name wins
+	return &tested
+}
+
+// OnlyElsewhere returns the namespace of an object that the manifests have only for a namespace that is neither the
+// test's nor the workload's. It returns "" for all other objects.
+func (v *NextVersion) OnlyElsewhere(kind, name string) string {
+	if _, found := v.Find(kind, name); found {
+		return ""
+	}
+	for _, o := range v.elsewhere {
+		if o.GetKind() == kind && o.GetName() == name {
+			return o.GetNamespace()
+		}
+	}
+	return ""
 }
 
 // CopyName returns the name of the copy that tests this version of object. The version may be nil.
@@ -83,7 +129,8 @@ func (v *NextVersion) Find(kind, name string) (_ objects.Object, found bool) {
 // the next version if next is not nil.
 func (r *Reader) ReadVersion(ctx context.Context, next *NextVersion) error {
 	running, err := r.readObject(ctx)
-	r.next = next
+	r.next = next.inNamespace(r.original.Namespace)
+	r.running = running
 	r.Initial = running
 	if next == nil {
 		return withManifestsHint(err)
@@ -200,37 +247,4 @@ func convertAll[T any](items []unstructured.Unstructured) []T {
 		}
 	}
 	return all
-}
-
-// ConfigMapKind and SecretKind are the kinds from which a Pod takes its settings.
-const (
-	ConfigMapKind = "ConfigMap"
-	SecretKind    = "Secret"
-)
-
-// FindSource returns a ConfigMap or a Secret of the manifests. A Secret counts only if the manifests hold its content:
-// a controller fills or decrypts the others, so the namespace has the real ones. The version may be nil.
-func (v *NextVersion) FindSource(kind, name string) (_ objects.Object, found bool) {
-	o, found := v.Find(kind, name)
-	if !found || kind != SecretKind {
-		return o, found
-	}
-	encrypted := o.Object["sops"] != nil
-	return o, !encrypted && len(DataOf(o)) > 0 && o.Text("type") != string(core.SecretTypeServiceAccountToken)
-}
-
-// DataOf returns the keys and values of a ConfigMap or a Secret, as a container sees them.
-func DataOf(o objects.Object) map[string]string {
-	data := map[string]string{}
-	for _, field := range []string{"data", "binaryData", "stringData"} {
-		values, _ := o.Object[field].(map[string]any)
-		isEncoded := field == "binaryData" || (field == "data" && o.GetKind() == SecretKind)
-		for key, value := range values {
-			data[key], _ = value.(string)
-			if decoded, err := base64.StdEncoding.DecodeString(data[key]); isEncoded && err == nil {
-				data[key] = string(decoded)
-			}
-		}
-	}
-	return data
 }

@@ -29,6 +29,8 @@ type podSetting struct {
 	// from and to are where the value stands in argument arg, which counts the command too.
 	arg, from, to int
 	volume, file  string
+	// source is like "Secret db" if the whole value is that of key in a ConfigMap or a Secret.
+	source, key string
 }
 
 // String returns where the setting stands, for messages. It leaves out the value.
@@ -44,6 +46,8 @@ func (s podSetting) String() string {
 type containerSettings struct {
 	core.Container
 	settings []podSetting
+	// files has a setting for each mounted file, with the whole text as its value.
+	files []podSetting
 	// line is the container's command with the values of the variables.
 	line string
 	// configMaps is the text of the files that the container mounts from ConfigMaps.
@@ -92,25 +96,39 @@ func (p PodSettings) longRunning() []containerSettings {
 // SettingSources gives access to the ConfigMaps and Secrets from which Pods take their settings. Each is read once and
 // then kept, which is cheap because the API server limits each to 1 MiB.
 type SettingSources struct {
-	get      func(secret bool, name string) (map[string]string, error)
-	services []core.Service
+	get func(secret bool, name string) (map[string]string, error)
+	// services are those of the namespace. servicesKnown is false if the user may not list them.
+	services      []core.Service
+	servicesKnown bool
+	namespace     string
+	// broughtKeys holds the keys whose values come from the manifests, for each source that get has returned.
+	broughtKeys map[string][]string
 }
 
-// SettingSources returns the ConfigMaps and Secrets of the workload's namespace, with those of the next version's
-// manifests taking precedence. Secrets are read from the cluster only if secrets is true; pass true only if a decision
-// needs their values.
+// isFromManifests reports whether the value of the setting comes from a ConfigMap or a Secret of the manifests.
+func (from SettingSources) isFromManifests(s podSetting) bool {
+	return slices.Contains(from.broughtKeys[s.source], s.key)
+}
+
+// SettingSources returns the ConfigMaps and Secrets of the workload's namespace, and those of the next version's
+// manifests as ReadBroughtSource returns them. Other Secrets are read from the cluster only if secrets is true; pass
+// true only if a decision needs their values.
 func (r *Reader) SettingSources(ctx context.Context, secrets bool) SettingSources {
 	api := r.cluster.Typed.CoreV1()
 	namespace := r.original.Namespace
 	data := map[string]map[string]string{}
 	errs := map[string]error{}
-	sources := SettingSources{get: func(secret bool, name string) (map[string]string, error) {
+	sources := SettingSources{namespace: namespace, broughtKeys: map[string][]string{}}
+	sources.get = func(secret bool, name string) (map[string]string, error) {
 		key := sourceName(secret, name)
-		if o, brought := r.next.FindSource(sourceKind(secret), name); brought {
-			return DataOf(o), nil
+		if data[key] != nil || errs[key] != nil {
+			return data[key], errs[key]
 		}
-		switch {
-		case data[key] != nil || errs[key] != nil:
+		switch source, brought, err := r.ReadBroughtSource(ctx, sourceKind(secret), name); {
+		case brought:
+			data[key] = DataOf(source.Object)
+			errs[key] = err
+			sources.broughtKeys[key] = source.Keys
 		case !secret:
 			m, err := api.ConfigMaps(namespace).Get(ctx, name, meta.GetOptions{})
 			if errs[key] = err; err == nil {
@@ -129,9 +147,10 @@ func (r *Reader) SettingSources(ctx context.Context, secrets bool) SettingSource
 			errs[key] = fmt.Errorf("%s is not read", key)
 		}
 		return data[key], errs[key]
-	}}
+	}
 	if list, err := objects.ListAll(ctx, api.Services(namespace).List); err == nil {
 		sources.services = list.Items
+		sources.servicesKnown = true
 	}
 	return sources
 }
@@ -160,7 +179,7 @@ func (from SettingSources) Resolve(spec core.PodSpec) PodSettings {
 			}
 			return data, known
 		}
-		c.addVariables(read)
+		c.addVariables(read, from.namespace)
 		c.addWords()
 		for _, v := range spec.Volumes {
 			if slices.ContainsFunc(c.VolumeMounts, func(m core.VolumeMount) bool { return m.Name == v.Name }) {
@@ -177,7 +196,8 @@ func (from SettingSources) Resolve(spec core.PodSpec) PodSettings {
 type readSource func(secret bool, name string, optional *bool) (data map[string]string, known bool)
 
 // addVariables adds the container's environment variables to c.settings, first from envFrom and then from env.
-func (c *containerSettings) addVariables(read readSource) {
+// namespace is that of the Pod, or "" if it is not known.
+func (c *containerSettings) addVariables(read readSource, namespace string) {
 	set := func(name string, s podSetting) {
 		s.container = c.Name
 		s.name = name
@@ -187,16 +207,21 @@ func (c *containerSettings) addVariables(read readSource) {
 	for _, e := range c.EnvFrom {
 		ref := cmp.Or((*core.ConfigMapEnvSource)(e.SecretRef), e.ConfigMapRef, &core.ConfigMapEnvSource{})
 		data, known := read(e.SecretRef != nil, ref.Name, ref.Optional)
+		source := sourceName(e.SecretRef != nil, ref.Name)
 		if !known {
-			c.unreadEnv = append(c.unreadEnv, sourceName(e.SecretRef != nil, ref.Name))
+			c.unreadEnv = append(c.unreadEnv, source)
 		}
 		for _, key := range slices.Sorted(maps.Keys(data)) {
-			set(e.Prefix+key, podSetting{value: data[key], secret: e.SecretRef != nil})
+			set(e.Prefix+key, podSetting{value: data[key], secret: e.SecretRef != nil, source: source, key: key})
 		}
 	}
 	for _, v := range c.Env {
 		if v.ValueFrom == nil {
 			set(v.Name, c.expand(v.Value, kubeletReference))
+			continue
+		}
+		if field := v.ValueFrom.FieldRef; field != nil && field.FieldPath == "metadata.namespace" && namespace != "" {
+			set(v.Name, podSetting{value: namespace})
 			continue
 		}
 		var data map[string]string
@@ -209,7 +234,7 @@ func (c *containerSettings) addVariables(read readSource) {
 		if !known { // the source tells one unread value from another
 			set(v.Name, podSetting{value: fmt.Sprintf("$(%x)", v.ValueFrom.String()), unread: true})
 		} else if value, has := data[ref.Key]; has {
-			set(v.Name, podSetting{value: value, secret: secret})
+			set(v.Name, podSetting{value: value, secret: secret, source: sourceName(secret, ref.Name), key: ref.Key})
 		}
 	}
 }
@@ -281,15 +306,19 @@ func (c *containerSettings) addWords() {
 }
 
 // addFiles adds to c.settings those lines of the volume's ConfigMaps and Secrets that may hold an address. It also
-// appends the whole text of the ConfigMaps to c.configMaps.
+// adds the whole files to c.files, and appends the text of the ConfigMaps to c.configMaps.
 func (c *containerSettings) addFiles(v core.Volume, read readSource) {
 	add := func(secret bool, name string, items []core.KeyToPath, optional *bool) {
 		data, _ := read(secret, name, optional)
 		for _, file := range slices.Sorted(maps.Keys(data)) {
-			isListed := slices.ContainsFunc(items, func(i core.KeyToPath) bool { return i.Key == file })
+			item, isListed := lists.Find(items, func(i core.KeyToPath) bool { return i.Key == file })
 			if !utf8.ValidString(data[file]) || (len(items) > 0 && !isListed) {
 				continue
 			}
+			c.files = append(c.files, podSetting{
+				container: c.Name, name: cmp.Or(item.Path, file), value: data[file], secret: secret,
+				volume: v.Name, file: file, source: sourceName(secret, name), key: file,
+			})
 			if !secret {
 				c.configMaps += data[file] + "\n"
 			}
@@ -323,20 +352,4 @@ func (c *containerSettings) addFiles(v core.Volume, read readSource) {
 			add(source.Secret != nil, p.Name, p.Items, p.Optional)
 		}
 	}
-}
-
-// SettingWithHost returns a description of the first setting whose value names this host: in a URL, before a port, or
-// alone under a name such as DB_HOST.
-func (p PodSettings) SettingWithHost(host string) (description string, found bool) {
-	name := regexp.QuoteMeta(host)
-	address := regexp.MustCompile(`(://|@)` + name + `($|[:/?])|(^|[ ,=])` + name + `:\d+`)
-	hostKey := regexp.MustCompile(`(?i)host|addr|server`)
-	for _, c := range p.containers {
-		for _, s := range c.settings {
-			if address.MatchString(s.value) || (s.value == host && hostKey.MatchString(s.name)) {
-				return s.String(), true
-			}
-		}
-	}
-	return "", false
 }

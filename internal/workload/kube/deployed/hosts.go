@@ -1,0 +1,286 @@
+package deployed
+
+import (
+	"context"
+	"net/netip"
+	"regexp"
+	"slices"
+	"strings"
+
+	"golang.org/x/net/publicsuffix"
+	core "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
+)
+
+// Host is a host that the settings of a copy name.
+type Host struct {
+	// Name is as the setting has it, in lower case. Setting is like "DB_HOST of container app".
+	Name, Setting string
+	// New is true if the deployed version does not use the host, or if no version is deployed.
+	New bool
+	// Service is the Service of the test's namespace to which the name would lead; it may be empty. Absent is true if
+	// the namespace is known to lack that Service.
+	Service string
+	Absent  bool
+	// OtherNamespace is set if the host is new and the manifests bring it for another namespace than the test's. It
+	// is the namespace in the host's name if InCluster is true, and else the one for which the manifests are written.
+	OtherNamespace string
+	InCluster      bool
+}
+
+// HasName reports whether name is the name of the host, in any of the forms that the cluster's DNS has for it.
+func (h Host) HasName(name string) bool {
+	return withoutClusterDomain(strings.ToLower(strings.TrimSuffix(name, "."))) == withoutClusterDomain(h.Name)
+}
+
+// withoutClusterDomain returns db.shop for db.shop.svc and db.shop.svc.cluster.local, and other names unchanged.
+func withoutClusterDomain(host string) string {
+	return strings.TrimSuffix(strings.TrimSuffix(host, ".svc.cluster.local"), ".svc")
+}
+
+// Hosts holds what is known about the hosts that a copy may reach.
+type Hosts struct {
+	Named []Host
+	// Unread are the ConfigMaps and Secrets that were not read, and that may name more hosts.
+	Unread []string
+}
+
+// Hosts returns the hosts that the settings of a copy's Pod name. unpatched is that Pod without workload.copy_patch.
+func (r *Reader) Hosts(ctx context.Context, sources SettingSources, pod, unpatched core.PodSpec) Hosts {
+	settings := sources.Resolve(pod)
+	named := settings.namedHosts()
+	beforePatch := r.hostKeys(named)
+	if !equality.Semantic.DeepEqual(pod, unpatched) {
+		beforePatch = r.hostKeys(sources.Resolve(unpatched).namedHosts())
+	}
+	inUse := beforePatch
+	if r.next != nil && r.next.Workload != nil {
+		inUse = r.hostKeys(r.deployedHosts(ctx))
+	}
+	// The namespace's own ConfigMaps and Secrets may name any host, and so may the user's patch.
+	ofNamespace := r.hostKeys(slices.DeleteFunc(slices.Clone(named), func(h namedHost) bool {
+		return h.setting.source == "" || sources.isFromManifests(h.setting)
+	}))
+	ofManifests := r.hostKeys(slices.DeleteFunc(slices.Clone(named), func(h namedHost) bool {
+		key := r.hostKey(h.name)
+		return ofNamespace[key] || (h.setting.source == "" && !beforePatch[key])
+	}))
+	dns := clusterDNS{Reader: r, services: slices.Concat(sources.services, r.next.Services()), known: map[string]bool{}}
+	var hosts Hosts
+	listed := map[string]bool{}
+	for _, h := range named {
+		key := r.hostKey(h.name)
+		if listed[key] {
+			continue
+		}
+		listed[key] = true
+		host := Host{Name: h.name, Setting: h.where(), New: !inUse[key], Service: dns.localService(h.name)}
+		host.Absent = host.Service != "" && sources.servicesKnown && !hasService(sources.services, host.Service)
+		if host.New && ofManifests[key] {
+			host.OtherNamespace, host.InCluster = dns.otherNamespace(ctx, h.name)
+		}
+		hosts.Named = append(hosts.Named, host)
+	}
+	for _, c := range settings.containers {
+		hosts.Unread = lists.AppendNew(hosts.Unread, c.unread...)
+	}
+	return hosts
+}
+
+// deployedHosts returns the hosts that the deployed version names, with the ConfigMaps and Secrets of the namespace.
+func (r *Reader) deployedHosts(ctx context.Context) []namedHost {
+	template, err := r.running.Template()
+	if r.undeployed || err != nil {
+		return nil
+	}
+	return NewReader(r.cluster, r.original).SettingSources(ctx, true).Resolve(template.Spec).namedHosts()
+}
+
+// hostKey returns the same text for all names by which a Pod of the test's namespace reaches one Service.
+func (r *Reader) hostKey(host string) string {
+	short := withoutClusterDomain(host)
+	if service, isLocal := strings.CutSuffix(short, "."+r.original.Namespace); isLocal {
+		if short != host || !strings.Contains(service, ".") { // db.example.shop may be a public name
+			return service
+		}
+	}
+	return short
+}
+
+// hostKeys returns the set of the keys of these hosts.
+func (r *Reader) hostKeys(hosts []namedHost) map[string]bool {
+	keys := map[string]bool{}
+	for _, h := range hosts {
+		keys[r.hostKey(h.name)] = true
+	}
+	return keys
+}
+
+// namedHost is a host, with a setting that names the host.
+type namedHost struct {
+	name    string
+	setting podSetting
+}
+
+// where returns the place of the setting, for messages.
+func (h namedHost) where() string {
+	if h.setting.container == "" {
+		return h.setting.name + " of the Pod"
+	}
+	return h.setting.String()
+}
+
+// namedHosts returns the hosts in the variables, the arguments and the mounted files of all containers, and in the
+// fields of the Pod that lead to a host. A host is there once for each setting that names it.
+func (p PodSettings) namedHosts() (all []namedHost) {
+	for _, c := range p.containers {
+		add := func(name string, s podSetting) {
+			text := c.expand(s.value, anyReference)
+			for _, host := range hostsIn(name, text.value, s.secret || text.secret) {
+				all = append(all, namedHost{host, s})
+			}
+		}
+		for _, s := range c.settings {
+			if s.variable {
+				add(s.name, s)
+			}
+		}
+		flag := ""
+		for _, argument := range slices.Concat(c.Command, c.Args) {
+			add(flag, podSetting{container: c.Name, value: argument}) // without a name, as -pWORD is a password
+			flag = ""
+			if strings.HasPrefix(argument, "-") && !strings.ContainsAny(argument, "= ") {
+				flag = argument
+			}
+		}
+		for _, s := range c.files {
+			add(s.name, s)
+		}
+	}
+	addField := func(field string, values ...string) {
+		for _, host := range hostsIn("host", strings.Join(values, "\n"), false) {
+			all = append(all, namedHost{host, podSetting{name: field}})
+		}
+	}
+	for _, alias := range p.HostAliases {
+		addField("hostAliases", alias.IP)
+	}
+	if p.DNSConfig != nil { // a short name may then lead into one of these domains
+		addField("dnsConfig", p.DNSConfig.Searches...)
+	}
+	for _, v := range p.Volumes {
+		if v.NFS != nil {
+			addField("volume "+v.Name, v.NFS.Server)
+		}
+	}
+	return all
+}
+
+// hasService reports whether one of the Services has this name.
+func hasService(services []core.Service, name string) bool {
+	return slices.ContainsFunc(services, func(s core.Service) bool { return s.Name == name })
+}
+
+// clusterDNS tells where a host name leads from a Pod in the test's namespace.
+type clusterDNS struct {
+	*Reader
+	// services are those of the namespace and of the manifests.
+	services []core.Service
+	// known holds the answers of isNamespace.
+	known map[string]bool
+}
+
+var (
+	// fullClusterName matches [[POD.]SERVICE.]NAMESPACE.svc[.DOMAIN], and the like for the address of a Pod.
+	fullClusterName = regexp.MustCompile(`^(?:(?:[^.]+\.)?([^.]+)\.)?([^.]+)\.(svc|pod)(\..+)?$`)
+	commonDomain    = regexp.MustCompile(`^(` + commonDomains + `)$`)
+	// statefulPod matches the name of a Pod of a StatefulSet.
+	statefulPod = regexp.MustCompile(`-\d+$`)
+)
+
+// localService returns the name of the Service in the test's namespace to which the host would lead, or "" if the host
+// leads elsewhere.
+func (d clusterDNS) localService(host string) string {
+	namespace := d.original.Namespace
+	if m := fullClusterName.FindStringSubmatch(host); m != nil {
+		if m[2] == namespace && m[3] == "svc" {
+			return m[1]
+		}
+		return ""
+	}
+	labels := strings.Split(host, ".")
+	switch {
+	case strings.Contains(host, ":"): // IPv6, or an instance of Cloud SQL
+		return ""
+	case len(labels) == 1, len(labels) == 2 && labels[1] == namespace:
+		return labels[0]
+	case len(labels) == 2 && statefulPod.MatchString(labels[0]) && hasService(d.services, labels[1]):
+		return labels[1]
+	case len(labels) == 3 && labels[2] == namespace && hasService(d.services, labels[1]):
+		return labels[1]
+	}
+	return ""
+}
+
+// otherNamespace returns the namespace for which the manifests bring a host, or "" if that is the test's namespace.
+// inCluster is true if the host's name says so, and false if only the manifests are written for that namespace.
+func (d clusterDNS) otherNamespace(ctx context.Context, host string) (namespace string, inCluster bool) {
+	short := withoutClusterDomain(host)
+	labels := strings.Split(host, ".")
+	m := fullClusterName.FindStringSubmatch(host)
+	_, notIP := netip.ParseAddr(host)
+	switch {
+	case short == "kubernetes.default" || short == d.original.Namespace:
+		return "", false
+	case d.localService(host) != "" && (m == nil || short != host): // another domain may be another cluster's
+		return "", false
+	case m != nil && (m[1] != "" || short != host):
+		namespace = m[2]
+	case notIP != nil && (len(labels) == 2 || len(labels) == 3):
+		mayBeService := len(labels) == 2 || statefulPod.MatchString(labels[0])
+		if last := labels[len(labels)-1]; mayBeService && d.isNamespace(ctx, last) {
+			namespace = last
+		}
+	}
+	if namespace != "" && namespace != d.original.Namespace {
+		return namespace, true
+	}
+	if written := d.next.namespace(); written != d.original.Namespace {
+		return written, false
+	}
+	return "", false
+}
+
+// isNamespace reports whether the last label of a name such as db.prod is a namespace, and not a top-level domain. Many
+// words are both, and most users may not read other namespaces, so a word counts as a namespace in case of doubt.
+func (d clusterDNS) isNamespace(ctx context.Context, label string) bool {
+	if answer, asked := d.known[label]; asked {
+		return answer
+	}
+	_, err := d.cluster.Typed.CoreV1().Namespaces().Get(ctx, label, meta.GetOptions{})
+	_, isPublic := publicsuffix.PublicSuffix(label)
+	isCountry := len(label) == 2 && label != "qa"
+	isDomain := commonDomain.MatchString(label) || (isPublic && (isCountry || apierrors.IsNotFound(err)))
+	d.known[label] = err == nil || !isDomain
+	return d.known[label]
+}
+
+// SettingForService returns the place of a setting that refers to a Service without looking like an address: the name
+// of the Service under a name such as HOST_OF_DB, or the variable that the kubelet sets for the Service.
+func (p PodSettings) SettingForService(service string) (description string, found bool) {
+	variable := strings.ToUpper(strings.ReplaceAll(service, "-", "_")) + "_SERVICE_HOST"
+	reference := regexp.MustCompile(`\$[({]?` + regexp.QuoteMeta(variable) + `\b`)
+	aboutHost := regexp.MustCompile(`(?i)host|addr|server`)
+	for _, c := range p.containers {
+		for _, s := range slices.Concat(c.settings, c.files) {
+			if reference.MatchString(s.value) || (s.value == service && aboutHost.MatchString(s.name)) {
+				return s.String(), true
+			}
+		}
+	}
+	return "", false
+}
