@@ -115,6 +115,8 @@ func (r rendering) has(object string) bool {
 type place struct {
 	sources.Rendered
 	chart Chart
+	// usual is the only workload of a chart that does not come from a subchart. It may be empty.
+	usual string
 }
 
 // renderAsInstalled is sources.Render, except that a chart is rendered as Helm would install it in the test's cluster.
@@ -169,7 +171,11 @@ func (r *chartRenderer) places(ctx context.Context) ([]place, error) {
 	chart.Release = final.HelmRelease
 	chart.Set = withoutSecrets(r.where.Set, final.objects)
 	chart.Capabilities = capabilities
-	return []place{{final.Rendered, chart}}, nil
+	found := place{Rendered: final.Rendered, chart: chart}
+	if tested := r.testedIn(final); len(tested) == 1 {
+		found.usual = nameOf(tested[0])
+	}
+	return []place{found}, nil
 }
 
 // inItsOwnNamespace renders the chart again if its values put the workload into another namespace, because the test

@@ -15,6 +15,9 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
+// shortestSecret keeps a value such as the 2 of replicaCount=2 from counting as secret because a Secret has a 2 too.
+const shortestSecret = 4
+
 // withoutSecrets returns the values of --set as they may be printed and stored. A value is secret if its key or its
 // form says so, or if the chart puts it into a Secret or into a setting that is named like a password.
 func withoutSecrets(set []trial.HelmValue, rendered []unstructured.Unstructured) []trial.HelmValue {
@@ -27,7 +30,7 @@ func withoutSecrets(set []trial.HelmValue, rendered []unstructured.Unstructured)
 			parts = strings.Split(strings.Trim(value, "{}"), ",")
 		}
 		isInSecret := slices.ContainsFunc(parts, func(part string) bool {
-			return occursIn(secret, part) && !occursIn(public, part)
+			return len(part) >= shortestSecret && occursIn(secret, part) && !occursIn(public, part)
 		})
 		if v.Secret || (isInSecret && !sources.IsSwitch(v)) {
 			set[i].Secret = true
@@ -37,7 +40,7 @@ func withoutSecrets(set []trial.HelmValue, rendered []unstructured.Unstructured)
 	return set
 }
 
-// occursIn reports whether one of the texts has value as a whole word, so that "3" is not found in a random password.
+// occursIn reports whether one of the texts has value as a whole word, and not only inside a longer word.
 func occursIn(texts []string, value string) bool {
 	word, err := regexp.Compile(`(^|[^\pL\pN])` + regexp.QuoteMeta(value) + `($|[^\pL\pN])`)
 	if err != nil { // the value is no UTF-8
@@ -62,9 +65,27 @@ func textsOf(rendered []unstructured.Unstructured) (secret, public []string) {
 					secret = append(secret, objects.Of(variable).Text("value"))
 				}
 			}
+			secret = append(secret, secretArguments(c)...)
 		}
 	}
 	return secret, public
+}
+
+// secretArguments returns the values of a container's flags that are named like a password.
+func secretArguments(container map[string]any) (values []string) {
+	command, _, _ := unstructured.NestedStringSlice(container, "command") // the API server refuses other types
+	args, _, _ := unstructured.NestedStringSlice(container, "args")
+	words := strings.Fields(strings.Join(append(command, args...), " "))
+	for i, word := range words {
+		name, value, hasValue := strings.Cut(word, "=")
+		if !hasValue && i+1 < len(words) {
+			value = words[i+1]
+		}
+		if scenarios.SecretName(name) {
+			values = append(values, value)
+		}
+	}
+	return values
 }
 
 // WithChart returns c with what the rendering has shown, so that Arguments prints no secret value.

@@ -23,8 +23,11 @@ import (
 func inFolderWithChart(t *testing.T) {
 	chart.NeedHelm(t)
 	inFolderWith(t, map[string]string{
-		"helm/Chart.yaml":  "apiVersion: v2\nname: ledger\nversion: 1.0.0\n",
-		"helm/values.yaml": "image: shop/ledger\ntag: 2\n",
+		"helm/Chart.yaml":           "apiVersion: v2\nname: ledger\nversion: 1.0.0\n",
+		"helm/values.yaml":          "image: shop/ledger\ntag: 2\n",
+		"helm/charts/pg/Chart.yaml": "apiVersion: v2\nname: pg\nversion: 1.0.0\n",
+		"helm/charts/pg/templates/pg.yaml": strings.NewReplacer("web:1", "pg",
+			"{name: web}", `{name: "{{ .Release.Name }}-pg", labels: {helm.sh/chart: pg-1.0.0}}`).Replace(web),
 		"helm/templates/all.yaml": `apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -42,6 +45,7 @@ spec:
             - db.{{ .Release.Namespace }}
             - minor {{ .Capabilities.KubeVersion.Minor }}
             - monitors {{ .Capabilities.APIVersions.Has "example.com/v1/Monitor" }}
+          command: [serve, --mail-password, "{{ .Values.mail }}"]
           env: [{name: DB_PASSWORD, value: "{{ .Values.db }}"}]
 ---
 apiVersion: v1
@@ -72,6 +76,7 @@ func TestAChartGetsTheNameOfItsInstalledRelease(t *testing.T) {
 	books := installed("deploy/books-api", "ledger", "shop/ledger:1", "books")
 	other := installed("deploy/eu-api", "ledger", "shop/ledger:1", "eu")
 	cart := installed("deploy/cart-api", "ledger", "shop/cart:1", "cart")
+	database := installed("deploy/db-pg", "pg", "pg", "db")
 	renamed := installed("deploy/books", "ledger", "shop/ledger:1", "books")
 	renamed.ByHelm = true
 	withValues := Config{SetFlags: sources.SetFlags{Set: []string{"tag=3"}}}
@@ -83,8 +88,8 @@ func TestAChartGetsTheNameOfItsInstalledRelease(t *testing.T) {
 		want, refusal    string
 		doubts, isAGuess bool
 	}{
-		"installed":          {running: running{books}, want: "books"},
-		"nothing is similar": {running: running{installed("deploy/db", "pg", "pg", "db")}, want: "helm", isAGuess: true},
+		"installed":         {running: running{books}, want: "books"},
+		"only its subchart": {running: running{database}, want: "helm", isAGuess: true},
 		"no label has the chart": {
 			running: running{installed("deploy/books-api", "", "mirror/ledger:1", "books")}, want: "books"},
 		"the label has an Application": {
@@ -93,14 +98,17 @@ func TestAChartGetsTheNameOfItsInstalledRelease(t *testing.T) {
 		"two releases":            {running: running{books, other}, refusal: "--release: books, eu"},
 		"two, and its name":       {running: running{books, other}, object: "deploy/eu-api", want: "eu"},
 		"two, and --release":      {running: running{books, other}, config: Config{HelmRelease: "eu"}, want: "eu"},
-		"a wrong --release":       {running: running{books}, config: Config{HelmRelease: "bok"}, want: "bok", doubts: true},
-		"the name of a guess":     {running: running{books}, object: "deploy/helm-api", want: "helm", doubts: true},
-		"a chart for all":         {running: running{cart, books}, config: withValues, want: "books"},
-		"only other services":     {running: running{cart}, config: withValues, refusal: "--release, also if it is new"},
+		"a wrong --release": {
+			running: running{books}, config: Config{HelmRelease: "bok"}, want: "bok", doubts: true},
+		"the name of a guess": {running: running{books}, object: "deploy/helm-api", want: "helm", doubts: true},
+		"a chart for all":     {running: running{cart, books}, config: withValues, want: "books"},
+		"only other services": {running: running{cart}, config: withValues, refusal: "--release, also if it is new"},
 		"deployed without Helm": {
-			running: running{installed("deploy/ledger", "", "shop/ledger:1")}, want: "helm", doubts: true, isAGuess: true},
+			running: running{installed("deploy/ledger", "", "shop/ledger:1")},
+			want:    "helm", doubts: true, isAGuess: true},
 		"no right to list": {
-			unlisted: apierrors.NewForbidden(schema.GroupResource{}, "", nil), want: "helm", doubts: true, isAGuess: true},
+			unlisted: apierrors.NewForbidden(schema.GroupResource{}, "", nil),
+			want:     "helm", doubts: true, isAGuess: true},
 	} {
 		c.config.Manifests = []string{"helm"}
 		request := Request{Object: c.object, Namespace: "shop", Cluster: clusterWith(c.unlisted, c.running...)}
@@ -138,7 +146,8 @@ func TestAChartSeesTheClusterAndTheNamespaceOfTheTest(t *testing.T) {
 		if c.ownNamespace != "" {
 			config.SetFlags.Set = []string{"namespace=" + c.ownNamespace}
 		}
-		r, err := config.Read(t.Context(), Request{Namespace: "shop", FollowsManifests: c.follows, Cluster: clusterWith(nil)})
+		request := Request{Namespace: "shop", FollowsManifests: c.follows, Cluster: clusterWith(nil)}
+		r, err := config.Read(t.Context(), request)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -153,7 +162,7 @@ func TestAChartSeesTheClusterAndTheNamespaceOfTheTest(t *testing.T) {
 func TestSecretValuesOfSetAreNeitherPrintedNorStored(t *testing.T) {
 	inFolderWithChart(t)
 	config := Config{Manifests: []string{"helm"}, SetFlags: sources.SetFlags{
-		Set:       []string{"db=hunter2,broker=hunter3", "api.token=hunter4,note=a b"},
+		Set:       []string{"db=hunter2,broker=hunter3", "api.token=hunter4,mail=hunter5,note=a b"},
 		SetString: []string{"tag=007"},
 	}}
 	r, err := config.Read(t.Context(), Request{Namespace: "shop"})
@@ -164,7 +173,7 @@ func TestSecretValuesOfSetAreNeitherPrintedNorStored(t *testing.T) {
 		t.Errorf("the image is %s", got)
 	}
 	const want = ` helm --set db="${SET_DB:?}" --set broker="${SET_BROKER:?}" --set api.token="${SET_API_TOKEN:?}"` +
-		` --set 'note=a b' --set-string tag=007`
+		` --set mail="${SET_MAIL:?}" --set 'note=a b' --set-string tag=007`
 	if got := config.WithChart(r.Chart).Arguments(); got != want {
 		t.Errorf("a printed command has\n%s\nwant\n%s", got, want)
 	}

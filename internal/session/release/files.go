@@ -229,5 +229,5 @@ func contentsOf(source string, places []place) (contents, error) {
 			source, len(places), strings.Join(names, "\n  "))
 	}
 	set, err := manifest.Parse(places[0].Place, places[0].YAML)
-	return contents{Set: set, source: source, chart: places[0].chart}, err
+	return contents{Set: set, source: source, chart: places[0].chart, usual: places[0].usual}, err
 }

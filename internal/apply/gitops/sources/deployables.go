@@ -106,9 +106,6 @@ func (s *search) renderedOf(r *root, objects []object) Rendered {
 	return rendered
 }
 
-// ProgramOf returns the name of an image without its registry, folders, tag and digest.
-func ProgramOf(image string) string { return program(image) }
-
 // IsRendered reports whether path is a chart or a Kustomize overlay, or the file that makes its folder one.
 func IsRendered(path string) bool {
 	if name := filepath.Base(path); name == "Chart.yaml" || isKustomization(name) {

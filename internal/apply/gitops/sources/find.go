@@ -323,15 +323,15 @@ func (s *search) otherThanWorkload(o object) string {
 		if is == "" && o.root.plain != nil {
 			return "container " + c.Container + " has no image, so this is a patch"
 		}
-		if o.root.guessed() && s.where.Release == "" && was != "" && program(was) != program(is) {
+		if o.root.guessed() && s.where.Release == "" && was != "" && ProgramOf(was) != ProgramOf(is) {
 			return fmt.Sprintf("container %s has the image %s, not %s; --release takes the chart anyway", c.Container, is, was)
 		}
 	}
 	return ""
 }
 
-// program is an image without registry, folders, tag and digest.
-func program(image string) string {
+// ProgramOf returns the name of an image without its registry, folders, tag and digest.
+func ProgramOf(image string) string {
 	name, _, _ := splitImage(image)
 	return name[strings.LastIndexByte(name, '/')+1:]
 }

@@ -71,6 +71,10 @@ func (s *search) chartTops(used map[string]bool) (all []*root) {
 	if s.where.Chart != "" && len(given) > 0 {
 		all = append(all, s.chartTop(s.where.Chart, given...))
 	}
+	telling := s.where.lastSeen(given) // the keys of this file tell which chart is meant
+	if telling == "" && len(given) > 0 {
+		telling = given[len(given)-1]
+	}
 	parts := map[string]bool{}
 	for _, chart := range charts {
 		for _, d := range s.dependencies(chart) {
@@ -92,7 +96,7 @@ func (s *search) chartTops(used map[string]bool) (all []*root) {
 		}
 		switch {
 		case len(given) > 0 && s.where.Chart == chart && s.where.lastSeen(given) == "": // the first top edits defaults
-		case len(given) > 0 && s.where.Chart == "" && (len(charts) == 1 || s.fits(given[len(given)-1], chart)):
+		case len(given) > 0 && s.where.Chart == "" && (len(charts) == 1 || s.fits(telling, chart)):
 			all = append(all, s.chartTop(chart, given...))
 		case alone || s.where.Path == defaults || slices.Equal(s.where.Values, []string{defaults}):
 			all = append(all, s.chartTop(chart))

@@ -18,8 +18,8 @@ func TestMarksOfAHelmRelease(t *testing.T) {
 		{"labels: {app: web}", "", " [] false"},
 	} {
 		var o unstructured.Unstructured
-		text := fmt.Sprintf("{kind: Deployment, metadata: {name: web, %s}, spec: {template: {metadata: {labels: {%s}}}}}",
-			c.metadata, c.podLabels)
+		const form = "{kind: Deployment, metadata: {name: web, %s}, spec: {template: {metadata: {labels: {%s}}}}}"
+		text := fmt.Sprintf(form, c.metadata, c.podLabels)
 		if err := yaml.Unmarshal([]byte(text), &o.Object); err != nil {
 			t.Fatal(err)
 		}
