@@ -76,6 +76,9 @@ left out, guessed or changed.`,
 			if config.Release.Given() && (weekly || job || config.Docker.Given()) {
 				return usage(errors.New("manifests and --set-image do not go with --weekly, --job or Docker"))
 			}
+			if len(config.Cluster.Allow) > 0 && (host == "" || weekly) {
+				return usage(errAllowNeedsClusterStage)
+			}
 			if weekly {
 				text, err := a.initWeekly(host, installFrom, config, args)
 				if err != nil {
@@ -134,6 +137,8 @@ left out, guessed or changed.`,
 	c.Flags().StringVar(&host, "ci", "", "instead of a scenario file, write a CI pipeline for this `host`: "+strings.Join(ci.Stages(), ", "))
 	c.Flags().StringVar(&installFrom, "install-from", "", "with --ci: the pipeline gets Plimsoll from this Git `address`, or from a .tar.gz (a URL, or a path in your repository)")
 	c.Flags().StringVar(&config.Cluster.Image, "image", "", "with --ci for a cluster: Plimsoll's own `image`")
+	c.Flags().StringSliceVar(&config.Cluster.Allow, "allow", nil,
+		"with --ci for a cluster: `risks` that the pipeline accepts besides migration, such as host=NAME")
 	c.Flags().BoolVar(&weekly, "weekly", false,
 		"with --ci: write the pipeline that verifies, scans and opens a pull request every week")
 	c.Flags().BoolVar(&job, "job", false, "treat COMMAND as a batch job, which runs to completion and gets no requests")

@@ -16,11 +16,17 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/release"
 )
 
+var errAllowNeedsClusterStage = errors.New("--allow is for a pipeline that tests in a cluster; " +
+	"give --ci and the manifests, or leave it out")
+
 // initAnyStage returns the pipeline for a cluster if the arguments name manifests or a workload, and else the one for a
 // local service. build are the last arguments, which follow "--".
 func (a *app) initAnyStage(ctx context.Context, host, from string, c session.Config, args, build []string,
 ) ([]byte, error) {
 	if !c.Release.Given() && c.Object == "" {
+		if len(c.Cluster.Allow) > 0 {
+			return nil, usage(errAllowNeedsClusterStage)
+		}
 		return a.initStage(host, from, args)
 	}
 	r, err := a.releaseOfStage(ctx, c)
@@ -51,8 +57,8 @@ func (a *app) releaseOfStage(ctx context.Context, c session.Config) (ci.Release,
 	for _, flag := range c.Release.Images {
 		r.Container, r.Image, _ = strings.Cut(flag, "=")
 	}
-	r.Flags = flagsOfStage(c)
-	if err := r.Check(); err != nil {
+	r.Flags = flagsOfStage(c) + shell.Flag("--allow", strings.Join(c.Cluster.Allow, ","))
+	if err := errors.Join(r.Check(), c.Cluster.ValidateAllow()); err != nil {
 		return r, usage(err)
 	}
 	if len(c.Release.Manifests) == 0 && c.Object == "" {

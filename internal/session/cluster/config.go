@@ -80,12 +80,7 @@ func (c Config) validate(p prometheus.Config) error {
 		oneOf("--load-from", c.Load.From, Auto, load.Here, load.Job),
 		c.Coexistence.validate(),
 		c.validateNodeSelector(),
-	}
-	for _, word := range c.Allow {
-		all = append(all, oneOf("--allow", word,
-			allowConsumer, allowStateful, allowSystem, allowGitOps, allowVolumes, allowRegistry, allowScaleDown,
-			allowRepeat, allowScheduler, allowBroker,
-			AllowMigration))
+		c.ValidateAllow(),
 	}
 	if c.Counters == counters.Prometheus && p.URL == "" {
 		all = append(all, errors.New("--metrics prometheus needs --prometheus-url"))
@@ -95,6 +90,21 @@ func (c Config) validate(p prometheus.Config) error {
 	}
 	if c.AbortWhen != "" && p.URL == "" {
 		all = append(all, errors.New("--abort-when needs --prometheus-url"))
+	}
+	return errors.Join(all...)
+}
+
+// ValidateAllow returns an error for each word of c.Allow that a run in a cluster does not know.
+func (c Config) ValidateAllow() error {
+	var all []error
+	for _, word := range c.Allow {
+		if strings.HasPrefix(word, allowHost) {
+			all = append(all, validateAllowedHost(word))
+			continue
+		}
+		all = append(all, oneOf("--allow", word,
+			allowConsumer, allowStateful, allowSystem, allowGitOps, allowVolumes, allowRegistry, allowScaleDown,
+			allowRepeat, allowScheduler, allowBroker, AllowMigration, allowHost+"NAME"))
 	}
 	return errors.Join(all...)
 }

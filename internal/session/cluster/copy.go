@@ -82,6 +82,9 @@ func (s *copied) open(ctx context.Context, options kube.Options, c *counters.Cou
 	if err := s.uncopyable(s.workload.Original(), s.workload.Pod(), s.workload.LiveClaims(ctx)...); err != nil {
 		return nil, err
 	}
+	if err := s.checkHosts(s.workload.Original(), s.workload.NamedHosts()); err != nil {
+		return nil, err
+	}
 	if err := s.checkOwnImage(s.workload.Pod().Spec); err != nil {
 		return nil, err
 	}

@@ -52,6 +52,7 @@ func (b *planLines) version(v *kube.VersionPlan) {
 	if len(v.Temporary) > 0 {
 		b.line("", "and copies of %s; nothing else is applied", reports.Clean(strings.Join(v.Temporary, ", ")))
 	}
+	b.lines("secrets", v.Secrets)
 	if len(v.Images) > 0 {
 		b.line("images", "%s", reports.Clean(strings.Join(v.Images, ", ")))
 	}
@@ -67,7 +68,7 @@ func (b *planLines) version(v *kube.VersionPlan) {
 // readSnapshot returns what acts on the workload, or what will act on it once the manifests are deployed.
 func (i inspection) readSnapshot(ctx context.Context) (autoscaling.Snapshot, error) {
 	if i.Next != nil {
-		s, err := snapshot.ReadAsDeployed(ctx, i.client, i.workload.Tested(), i.Next.Others)
+		s, err := snapshot.ReadAsDeployed(ctx, i.client, i.workload.Tested(), i.workload.Next().Others)
 		s.NextVersion = true
 		return s, err
 	}

@@ -95,6 +95,14 @@ func (b *planLines) line(word, format string, args ...any) {
 	b.byWord[b.lastWord] = append(b.byWord[b.lastWord], line)
 }
 
+// lines adds a line for each text, with the word before the first. The texts may come from the user's objects.
+func (b *planLines) lines(word string, texts []string) {
+	for _, text := range texts {
+		b.line(word, "%s", reports.Clean(text))
+		word = ""
+	}
+}
+
 func (b *planLines) detail(word, format string, args ...any) {
 	fmt.Fprintf(&b.details, planFormat, word, fmt.Sprintf(format, args...))
 }
@@ -244,6 +252,8 @@ func copyPlan(
 	if estimate.Dependencies != "" {
 		b.line("", "%s", estimate.Dependencies)
 	}
+	b.hosts(plan)
+	b.lines("lacks", plan.Lacks)
 	b.alerts(plan)
 	b.line("takes", "%s", estimate)
 	b.lack(missing)
