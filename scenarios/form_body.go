@@ -162,6 +162,10 @@ func formValue(h *Hit, multipart bool) value {
 // formField reads the value of a field. If the value is secret, it marks the body of h.
 func (r *reader) formField(to *FormField, h *Hit, n node, multipart bool) bool {
 	if n.Kind == yaml.ScalarNode {
+		if name, isMarked := strings.CutPrefix(n.Value, "@"); multipart && isMarked && strings.ContainsAny(name, "./") {
+			r.warn(n, "this sends the text %q; to upload the file, write {file: %q}, and for the text {value: %[1]q}",
+				n.Value, name)
+		}
 		to.Value = n.Value
 		return true
 	}
