@@ -38,6 +38,14 @@ func OutlineOf(saved []byte) Outline {
 	return outline
 }
 
+// IsEmpty reports whether the file has no keys and no mistake, like a file with only comments.
+func (o Outline) IsEmpty() bool { return !o.HasObjects && !o.IsMalformed && len(o.Keys) == 0 }
+
+// HasOnlyOtherKeys reports whether the file has keys, and none of them belongs to a Kubernetes object.
+func (o Outline) HasOnlyOtherKeys() bool {
+	return !o.HasObjects && len(o.Keys) > 0 && signsOfObject(o.Keys) == 0
+}
+
 // add notes what one document holds.
 func (o *Outline) add(d *document) {
 	value, err := d.decode(func(int, string) {})
@@ -51,7 +59,7 @@ func (o *Outline) add(d *document) {
 	case map[string]any:
 		o.addKeys(keysOf(value))
 	case []any:
-		o.HasObjects = slices.ContainsFunc(value, func(item any) bool { return isObject(keysOf(item)) })
+		o.HasObjects = holdsObject(value)
 	default:
 		o.IsMalformed = true
 	}
@@ -62,6 +70,12 @@ func (o *Outline) addKeys(keys []string) {
 	if o.HasObjects = isObject(keys); !o.HasObjects {
 		o.Keys = append(o.Keys, keys...)
 	}
+}
+
+// holdsObject reports whether the value is meant as an object, or is a list with such a value.
+func holdsObject(value any) bool {
+	items, _ := value.([]any)
+	return isObject(keysOf(value)) || slices.ContainsFunc(items, holdsObject)
 }
 
 // keysOf returns the sorted keys of a mapping, and nil for any other value.
@@ -89,18 +103,17 @@ func guessKeys(text []byte) []string {
 	return keys
 }
 
-// isObject reports whether a mapping with these keys is meant as a Kubernetes object. An object has apiVersion, kind,
-// metadata and some content. One key of that sort is common in other files, and one may be missing or misspelled in an
-// object, so two are enough. The letter case is ignored for the same reason.
-func isObject(keys []string) bool {
-	has := func(names ...string) bool {
-		return slices.ContainsFunc(keys, func(key string) bool { return slices.Contains(names, strings.ToLower(key)) })
-	}
+// isObject reports whether a mapping with these keys is meant as a Kubernetes object.
+func isObject(keys []string) bool { return signsOfObject(keys) >= 2 }
+
+// signsOfObject returns how many of apiVersion, kind and metadata are among the keys, in any letter case. One of them
+// is common in other files, and one may be missing or misspelled in an object.
+func signsOfObject(keys []string) int {
 	signs := 0
-	for _, found := range []bool{has("apiversion"), has("kind"), has("metadata"), has("spec", "data", "stringdata")} {
-		if found {
+	for _, sign := range []string{"apiVersion", "kind", "metadata"} {
+		if slices.ContainsFunc(keys, func(key string) bool { return strings.EqualFold(key, sign) }) {
 			signs++
 		}
 	}
-	return signs >= 2
+	return signs
 }

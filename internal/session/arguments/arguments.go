@@ -212,8 +212,8 @@ func errMissing(text string) error {
 	if strings.ContainsAny(text, "/.") {
 		return fmt.Errorf("there is no file or folder %q; correct its name, or leave it out", text)
 	}
-	return fmt.Errorf("there is no file %q; if it is a workload in the cluster, write deploy/%s (or sts/, ds/, rollout/)",
-		text, text)
+	return fmt.Errorf("there is no file %q; if it is a workload in the cluster, "+
+		"write deploy/%s (or sts/, ds/, rollout/)", text, text)
 }
 
 // errNeither is the error for a file that is named beside manifests, and is of no use.

@@ -21,7 +21,7 @@ func (in *interpreter) settle(all []*argument) error {
 	}
 	hasManifests := slices.ContainsFunc(all, func(a *argument) bool { return a.kind == manifests })
 	for _, a := range all {
-		if a.kind == malformedFile && !a.isFlag && hasManifests {
+		if a.kind == unclearFile && !a.isFlag && hasManifests {
 			a.kind = manifests
 		}
 	}
@@ -54,7 +54,7 @@ func (in *interpreter) settleFolder(a *argument, all []*argument) error {
 	case mayBeWorkload:
 		a.kind = workload
 	case in.Command == TestMany && len(all) == 1 && !in.IsForOne:
-		return fmt.Errorf("%s has no scenario file and no manifests; \"plimsoll init\" writes a scenario file", a.text)
+		a.kind = scenarioFolder // the run of several workloads says that the folder has none
 	default:
 		return fmt.Errorf("%s has no manifests: no .yaml, .yml or .json file in or below it holds a Kubernetes object; "+
 			"name another folder, or a workload such as deploy/web", a.text)

@@ -29,8 +29,8 @@ const (
 	scenarioFile
 	// otherFile has neither objects nor scenarios. The reader of scenario files says what is wrong with it.
 	otherFile
-	// malformedFile is not YAML. It counts as a manifest beside manifests, and else as a scenario file.
-	malformedFile
+	// unclearFile is empty or not YAML. It counts as a manifest beside manifests, and else as a scenario file.
+	unclearFile
 	// folder is any folder, until the other arguments have told what it stands for.
 	folder
 	scenarioFolder
@@ -99,20 +99,20 @@ func (in *interpreter) kindOfFile(a *argument, isCompose bool) (kind, error) {
 	case in.Command == Init && isWorkloadName(a.text): // such as a program deploy/web
 		return workload, nil
 	case errors.Is(err, fs.ErrPermission):
-		return malformedFile, nil
+		return unclearFile, nil
 	case err != nil:
 		return missing, explainLimits(err)
 	case release.IsScenario(outline):
 		return scenarioFile, nil
 	case a.text == input.Stdin && !a.isFlag:
 		return manifests, nil
-	case outline.IsMalformed:
-		return malformedFile, nil
+	case outline.IsMalformed || outline.IsEmpty():
+		return unclearFile, nil
 	}
 	return otherFile, nil
 }
 
-// explainLimits adds the limit of a scenario file to an error about the limit of manifests, since the file may be either.
+// explainLimits adds the limit of a scenario file to an error about the limit of manifests. The file may be either.
 func explainLimits(err error) error {
 	if !errors.As(err, new(input.TooLargeError)) {
 		return err

@@ -71,7 +71,8 @@ func (r *batch) gather(ctx context.Context) (err error) {
 		return fault.BadInput(err)
 	}
 	if len(r.members) == 0 && !r.selects() {
-		return fault.BadInput(fmt.Errorf("%s has no scenario file; \"plimsoll init\" writes one", r.Folder))
+		return fault.BadInput(fmt.Errorf("%s has no scenario file; \"plimsoll init\" writes one. "+
+			"It has no manifests either", r.Folder))
 	}
 	r.Report.Folder, r.Report.Selector = filepath.ToSlash(filepath.Clean(r.Folder)), r.Selector
 	server := ""

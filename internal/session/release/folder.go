@@ -27,6 +27,8 @@ type tree struct {
 	mistake error
 	// visited has the real paths of the files and folders, because a link may lead to one of them again.
 	visited map[string]bool
+	// endsAtFirst is true if the first manifest is enough.
+	endsAtFirst bool
 }
 
 // FindManifests reports whether the folder is an overlay or a chart, or has manifests in or below it. If it finds none,
@@ -35,8 +37,8 @@ func FindManifests(folder string) (found bool, err error) {
 	if sources.IsRendered(folder) {
 		return true, nil
 	}
-	t := readTree(folder)
-	if len(t.Objects) > 0 || len(t.rendered) > 0 {
+	t := tree{visited: map[string]bool{}, endsAtFirst: true}
+	if t.addFolder(folder); t.hasManifests() {
 		return true, nil
 	}
 	return false, t.mistake
@@ -49,6 +51,9 @@ func readTree(folder string) tree {
 	return t
 }
 
+// hasManifests reports whether a manifest, an overlay or a chart was found.
+func (t *tree) hasManifests() bool { return len(t.Objects) > 0 || len(t.rendered) > 0 }
+
 // addFolder adds the files and the subfolders of a folder, but not the hidden ones.
 func (t *tree) addFolder(folder string) {
 	if !t.visit(folder) {
@@ -56,19 +61,29 @@ func (t *tree) addFolder(folder string) {
 	}
 	entries, err := os.ReadDir(folder)
 	t.note(err)
+	before := len(t.Objects)
+	var doubt error
 	for _, entry := range entries {
 		path := filepath.Join(folder, entry.Name())
 		info, err := os.Stat(path) // it follows links
 		switch {
-		case strings.HasPrefix(entry.Name(), "."):
+		case strings.HasPrefix(entry.Name(), "."), t.endsAtFirst && t.hasManifests():
 		case err != nil || !info.IsDir():
-			t.note(t.addFile(path))
+			if outline, err := t.addFile(path); outline.HasOnlyOtherKeys() {
+				doubt = cmp.Or(doubt, err)
+			} else {
+				t.note(err)
+			}
 		case isForeignFolder(path):
 		case sources.IsRendered(path):
 			t.rendered = append(t.rendered, path)
 		default:
 			t.addFolder(path)
 		}
+	}
+	// A malformed file with other keys, such as a template of an application's settings, counts only beside manifests.
+	if slices.ContainsFunc(t.Objects[before:], func(o manifest.Object) bool { return subfolderOf(folder, o) == "" }) {
+		t.note(doubt)
 	}
 }
 
@@ -97,26 +112,29 @@ func (t *tree) note(err error) {
 // manifestName matches the files that kubectl takes from a folder, in any letter case and also packed.
 var manifestName = regexp.MustCompile(`(?i)\.(ya?ml|json)(\.gz)?$`)
 
-// addFile adds the objects of a file. It passes over the files of other programs, such as the values of a chart.
-func (t *tree) addFile(path string) error {
+// addFile adds the objects of a file, and returns its outline. It passes over the files of other programs, such as the
+// values of a chart.
+func (t *tree) addFile(path string) (manifest.Outline, error) {
+	var outline manifest.Outline
 	if !manifestName.MatchString(path) || !t.visit(path) {
-		return nil
+		return outline, nil
 	}
 	if input.IsPipe(path) {
-		return fmt.Errorf("%s: it is not a regular file", path)
+		return outline, fmt.Errorf("%s: it is not a regular file", path)
 	}
 	saved, err := input.ReadBytes(path, nil, input.MaxManifests)
 	if target, notLink := os.Readlink(path); notLink == nil && errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s: it is a link to %s, which does not exist", path, target)
+		return outline, fmt.Errorf("%s: it is a link to %s, which does not exist", path, target)
 	}
-	if err != nil || !mayBeManifest(path, manifest.OutlineOf(saved)) {
-		return err
+	outline = manifest.OutlineOf(saved)
+	if err != nil || !mayBeManifest(path, outline) {
+		return outline, err
 	}
 	set, err := manifest.Parse(path, saved)
 	if err == nil {
 		t.Add(set)
 	}
-	return err
+	return outline, err
 }
 
 // foreignName matches the names of files that other programs read, and that need not be plain YAML or JSON.

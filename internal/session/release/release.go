@@ -8,7 +8,6 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
-	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -159,9 +158,6 @@ func (r *Release) readManifests(ctx context.Context, c Config, request Request) 
 	r.Namespace = r.Workload.GetNamespace()
 	r.Warnings = warnings
 	r.Others = lists.Map(all.Objects, func(o manifest.Object) unstructured.Unstructured { return o.Unstructured })
-	r.Others = slices.DeleteFunc(r.Others, func(o unstructured.Unstructured) bool {
-		return r.Namespace != "" && cmp.Or(o.GetNamespace(), r.Namespace) != r.Namespace
-	})
 	home, _ := lists.Find(parts, func(p contents) bool { return len(wanted(p.Objects, r.Object)) > 0 })
 	r.Source = home.source
 	r.Chart = home.chart

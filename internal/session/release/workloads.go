@@ -69,7 +69,9 @@ func choose(objects []manifest.Object, name string) (manifest.Object, error) {
 func completeTemplate(workload *unstructured.Unstructured, others []unstructured.Unstructured) error {
 	if kind, name := kubernetes.WorkloadRef(*workload); kind != "" {
 		holder, found := lists.Find(others, func(o unstructured.Unstructured) bool {
-			return o.GetKind() == kind && o.GetName() == name
+			inNamespace := o.GetNamespace() == "" || workload.GetNamespace() == "" ||
+				o.GetNamespace() == workload.GetNamespace()
+			return o.GetKind() == kind && o.GetName() == name && inNamespace
 		})
 		if !found {
 			return fmt.Errorf("its Pod template is in %s %s (spec.workloadRef); add that manifest", kind, name)
@@ -86,7 +88,8 @@ func completeTemplate(workload *unstructured.Unstructured, others []unstructured
 	}
 	for _, c := range slices.Concat(template.Spec.InitContainers, template.Spec.Containers) {
 		if c.Image == "" {
-			return fmt.Errorf("container %s has no image, so this may be a patch; name its overlay", c.Name)
+			return fmt.Errorf("container %s has no image, so this may be a patch; name its overlay, "+
+				"or write an image into the manifest", c.Name)
 		}
 	}
 	amountsToText(workload.Object["spec"])
