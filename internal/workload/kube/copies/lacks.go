@@ -121,8 +121,8 @@ func labelsRead(spec core.PodSpec, changed map[string]string) (all []string) {
 		}
 		for _, key := range slices.Sorted(maps.Keys(changed)) {
 			if field.FieldPath == "metadata.labels" || field.FieldPath == "metadata.labels['"+key+"']" {
-				all = append(all, fmt.Sprintf("the label %s=%s, which %s reads; workload.copy_patch can set the value there",
-					key, changed[key], reader))
+				all = append(all, fmt.Sprintf("the label %s=%s, which %s reads; "+
+					"workload.copy_patch can set the value there", key, changed[key], reader))
 			}
 		}
 	}

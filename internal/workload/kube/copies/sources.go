@@ -278,7 +278,8 @@ func (k *Copy) missingServices(ctx context.Context) (missing []string) {
 			continue
 		}
 		setting, found := k.podSettings.SettingForService(s.Name)
-		if host, isNamed := lists.Find(k.hosts.Named, func(h deployed.Host) bool { return h.Service == s.Name }); isNamed {
+		leadsToService := func(h deployed.Host) bool { return h.Service == s.Name }
+		if host, isNamed := lists.Find(k.hosts.Named, leadsToService); isNamed {
 			setting = host.Setting
 			found = true
 		}

@@ -14,7 +14,8 @@ import (
 
 const (
 	// serverPorts are the usual ports of databases, caches and brokers.
-	serverPorts = `1433|1521|2181|2379|3306|4222|5432|5671|5672|6379|6380|6432|9042|9092|9093|9200|11211|26257|26379|27017`
+	serverPorts = `1433|1521|2181|2379|3306|4222|5432|5671|5672|6379|6380|6432|` +
+		`9042|9092|9093|9200|11211|26257|26379|27017`
 	// commonDomains are endings of DNS names that hardly anybody gives to a namespace or a file.
 	commonDomains = `com|net|org|edu|gov|io|internal|local|lan|corp`
 	// passwordWords and credentialWords end the names of settings that hold no host, except that the latter may hold
@@ -28,7 +29,9 @@ var (
 	passwordName   = regexp.MustCompile(`(` + passwordWords + `)( \d+)?$`)
 	credentialName = regexp.MustCompile(`(` + credentialWords + `)( \d+)?$`)
 	hostName       = regexp.MustCompile(`^h$|(host|hostname|addr|address|addresse|server|servername|endpoint|broker|` +
-		`seed|contact point|data source|\bip|\bfqdn)s?( (\d+|list|name|r[ow]|read|write|primary|replica))*$`)
+		`seeds|contact point|data source|\bip|\bfqdn)s?( (\d+|list|name|r[ow]|read|write|primary|replica))*$`)
+	// serverName matches the names under which even a single word can only be a host.
+	serverName = regexp.MustCompile(`host|server|data source`)
 	// mayHoldHostName matches names whose values are as often a word, a file or a token.
 	mayHoldHostName = regexp.MustCompile(`\b(ur[il]|dsn|connection( string)?|db|database|redis|postgres(ql)?|mysql|` +
 		`mongo(db)?|kafka|cache|upstream|service|target|primary|replica|node)s?$`)
@@ -64,9 +67,10 @@ var (
 	// pairStart matches a name before its value, such as host=, "host": or --host.
 	pairStart = regexp.MustCompile(`(?i)(data source|[\w.-]+)(?:["']?\s*=>?|["']\s*[:,]|:\s|>)\s*|(?:^|\s)(-[\w.-]+)\s+`)
 	// address matches a host with an optional port.
-	address       = regexp.MustCompile(`^(?:\[([0-9a-fA-F:]+)\]|([\w$][\w$.-]*))(?::(\d{1,5}|\$))?$`)
-	dnsName       = regexp.MustCompile(`^([a-z0-9][a-z0-9_-]{0,62}\.)*[a-z0-9][a-z0-9-]{0,62}$`)
-	fileName      = regexp.MustCompile(`\.(db|sqlite3?|json|ya?ml|toml|ini|conf|xml|txt|log|sock|[jt]s|py|rb|php|go|jar)$`)
+	address  = regexp.MustCompile(`^(?:\[([0-9a-fA-F:]+)\]|([\w$][\w$.-]*))(?::(\d{1,5}|\$))?$`)
+	dnsName  = regexp.MustCompile(`^([a-z0-9][a-z0-9_-]{0,62}\.)*[a-z0-9][a-z0-9-]{0,62}$`)
+	fileName = regexp.MustCompile(`\.(db|sqlite3?|json|ya?ml|toml|ini|conf|xml|txt|log|` +
+		`sock|[jt]s|py|rb|php|go|jar)$`)
 	qualifiedHost = regexp.MustCompile(`^[a-z0-9$.-]+\.(svc(\.[a-z.]+)?|[a-z0-9-]+\.(` + commonDomains + `)\.?)$`)
 	serverPort    = regexp.MustCompile(`^(` + serverPorts + `)$`)
 	// hostBeforePort matches a host and its port as two words, as in "nc -z db 5432".
@@ -129,13 +133,13 @@ func hostsInLine(name, line string, secret bool) []string {
 		return "@" + descriptor
 	})
 	for _, at := range pairStart.FindAllStringIndex(line, -1) {
-		hosts = append(hosts, hostsInValue(nameInWords(line[at[0]:at[1]]), line[at[1]:])...)
+		hosts = append(hosts, hostsInValue(nameInWords(line[at[0]:at[1]]), line[at[1]:], secret)...)
 	}
-	if credentialName.MatchString(name) {
-		return hosts
+	byForm := hostsByForm(line, secret)
+	if credentialName.MatchString(name) { // AUTH may name a Service too
+		return append(hosts, slices.DeleteFunc(byForm, func(h string) bool { return !strings.Contains(h, ".svc") })...)
 	}
-	hosts = append(hosts, hostsInValue(name, line)...)
-	return append(hosts, hostsByForm(line, secret)...)
+	return slices.Concat(hosts, hostsInValue(name, line, secret), byForm)
 }
 
 // withoutCredentials returns the line without its passwords, tokens and user names. A URL stays, unless it is the value
@@ -223,25 +227,31 @@ func addressList(text string) (hosts []string) {
 	return hosts
 }
 
+// listSeparator replaces what stands between the items of a list by a comma.
+var listSeparator = strings.NewReplacer(`", "`, ",", `","`, ",", ", ", ",")
+
 // longestValue limits how much of a line is read as one value, so that a line with many names takes linear time.
 const longestValue = 2048
 
-// hostsInValue returns the hosts with which the text begins, if the name says that the value is an address.
-func hostsInValue(name, text string) []string {
+// hostsInValue returns the hosts with which the text begins, if the name says that the value is an address. In a
+// Secret, a single word needs a name such as HOST or SERVER, because an ADDRESS may be that of a wallet.
+func hostsInValue(name, text string, secret bool) []string {
 	isCertain := hostName.MatchString(name)
 	if incomingName.MatchString(name) || (!isCertain && !mayHoldHostName.MatchString(name)) {
 		return nil
 	}
 	text = strings.TrimLeft(text[:min(len(text), longestValue)], `["'`)
 	text = strings.TrimPrefix(text, "tcp:") // as SQL Server writes it
-	value := upTo(strings.NewReplacer(`", "`, ",", `","`, ",", ", ", ",").Replace(text), authorityEnd)
+	value := upTo(listSeparator.Replace(text), authorityEnd)
 	if !strings.HasPrefix(value, "[") {
 		value = upTo(value, "]")
 	}
+	takesWord := !secret || serverName.MatchString(name)
 	return slices.DeleteFunc(addressList(value), func(host string) bool {
 		hasPort := strings.Contains(value, host+":")
 		mayBeService := strings.Count(host, ".") == 1 && host == strings.ToLower(host) && !fileName.MatchString(host)
-		return !isCertain && !hasPort && !mayBeService
+		isNamed := isCertain && (takesWord || strings.ContainsAny(host, ".:"))
+		return !isNamed && !hasPort && !mayBeService
 	})
 }
 

@@ -43,9 +43,11 @@ func TestHostsInSettings(t *testing.T) {
 		{"", "until nc -z -w 2 db 5432; do sleep 1; done; run --db-host cache --password a.b.example.com", "cache db"},
 		{"", "--instances=shop-prod:europe-west1:main=tcp:5432", "shop-prod:europe-west1:main"},
 		{"X", "$(POD).db.production.svc:5432", "db.production.svc"},
+		{"AUTH", "auth.production.svc:8080", "auth.production.svc"},
 		{"DB_SECRET", "postgres://u:p@db/x", "db"},
 		{"a.json", `{"db":{"host":"db","password":"a.b.example.com"},"url":"http://api","to":"a@b.io"}`, "api db"},
-		{"a.yaml", "db:\n  host: db # main\n  password: x db:5432\nhosts:\n  - a\n  - b.production\n# host: old", "db a b.production"},
+		{"a.yaml", "db:\n  host: db # main\n  password: x db:5432\nhosts:\n  - a\n  - b.production\n# host: old",
+			"db a b.production"},
 		{"X", `{"uid":1,"auth":{"host":"a"}} {user: anna, host: b}`, "a b"},
 		{"X", "https://api:8443/users/me@b.example.com", "api"},
 		{"a.toml", `hosts = ["a", "b"]`, "a b"},
@@ -66,6 +68,7 @@ func TestHostsInSettings(t *testing.T) {
 		{"DB_PASSWORD", "http://a.b.example.com:5432", ""},
 		{"API_KEY", "a.b.example.com", ""},
 		{"BASIC_AUTH", "admin:5432", ""},
+		{"OTP_SEED", "abcdef", ""},
 		{"WEBHOOK_URL", "abcdef", ""},
 	} {
 		for _, secret := range []bool{false, true} {
@@ -76,12 +79,14 @@ func TestHostsInSettings(t *testing.T) {
 	}
 }
 
-func TestAnUnusualPortMakesNoHostInASecret(t *testing.T) {
-	if got := hostsIn("CART", "cart:7070", false); !slices.Equal(got, []string{"cart"}) {
-		t.Errorf("a plain setting names %q", got)
-	}
-	if got := hostsIn("ADMIN", "anna:7070", true); len(got) > 0 {
-		t.Errorf("a Secret names %q", got)
+func TestADoubtfulWordIsNoHostInASecret(t *testing.T) {
+	for name, text := range map[string]string{"CART": "cart:7070", "CART_ADDRESS": "cart"} {
+		if got := hostsIn(name, text, false); !slices.Equal(got, []string{"cart"}) {
+			t.Errorf("the plain setting %s names %q", name, got)
+		}
+		if got := hostsIn(name, text, true); len(got) > 0 {
+			t.Errorf("%s of a Secret names %q", name, got)
+		}
 	}
 }
 
