@@ -57,7 +57,7 @@ func (a *app) releaseOfStage(ctx context.Context, c session.Config) (ci.Release,
 	for _, flag := range c.Release.Images {
 		r.Container, r.Image, _ = strings.Cut(flag, "=")
 	}
-	r.Flags = flagsOfStage(c) + shell.Flag("--allow", strings.Join(c.Cluster.Allow, ","))
+	r.Flags = flagsOfStage(c)
 	if err := errors.Join(r.Check(), c.Cluster.ValidateAllow()); err != nil {
 		return r, usage(err)
 	}
@@ -87,7 +87,7 @@ func flagsOfStage(c session.Config) string {
 	helm.Manifests = nil
 	helm.Images = nil
 	return helm.Arguments() + shell.Flag("-n", *c.Cluster.Kubectl.Namespace) +
-		shell.Flag("--context", *c.Cluster.Kubectl.Context)
+		shell.Flag("--context", *c.Cluster.Kubectl.Context) + shell.Flag("--allow", strings.Join(c.Cluster.Allow, ","))
 }
 
 // sayWhatStageLacks tells the user what to do before the pipeline can pass.
