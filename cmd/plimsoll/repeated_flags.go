@@ -6,8 +6,6 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-
-	"github.com/plimsoll/plimsoll/internal/session"
 )
 
 // warnOfRepeats names each flag that takes one value, and has got several. Scripts override a flag that way, so it is
@@ -33,7 +31,7 @@ func (a *app) warnOfRepeats(c *cobra.Command) {
 // placesOf are the flag or its keys, as far as a later value would replace this one.
 func placesOf(f *pflag.Flag, value string) map[string]string {
 	places := map[string]string{}
-	if takesOne(f, value) {
+	if takesOne(f) {
 		places[f.Name] = value
 	} else if f.Value.Type() == "stringToString" {
 		for pair := range strings.SplitSeq(value, ",") {
@@ -44,10 +42,7 @@ func placesOf(f *pflag.Flag, value string) map[string]string {
 	return places
 }
 
-func takesOne(f *pflag.Flag, value string) bool {
-	if f.Name == "file" && f.Value.Type() == "func" {
-		_, isCompose := session.ParseDocker(value)
-		return !isCompose
-	}
+// takesOne reports whether a later value of the flag replaces an earlier one. Package arguments warns of a repeated -f.
+func takesOne(f *pflag.Flag) bool {
 	return slices.Contains([]string{"string", "int", "int64", "uint", "uint16", "float64", "duration"}, f.Value.Type())
 }

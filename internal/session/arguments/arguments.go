@@ -13,6 +13,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // Command is a group of commands that take the same kinds of argument.
@@ -95,6 +96,7 @@ func (in *interpreter) interpret() error {
 	if err := in.settle(slices.Concat(files, words)); err != nil {
 		return err
 	}
+	in.warnOfRepeats(files)
 	in.meaning.OtherFiles = in.takeManifests(files)
 	in.meaning.OtherArguments = append(in.takeManifests(words), command...)
 	if in.writesFile() {
@@ -127,6 +129,19 @@ func (in *interpreter) readPipes(names []string) error {
 
 // isNotStdin reports whether name is anything but standard input.
 func isNotStdin(name string) bool { return !input.IsStdin(name) }
+
+// warnOfRepeats adds a notice if -f names several scenario files. Manifests and Compose files add up instead.
+func (in *interpreter) warnOfRepeats(files []*argument) {
+	var names []string
+	for _, a := range files {
+		if a.kind != manifests && a.kind != container {
+			names = lists.AppendNew(names, a.text)
+		}
+	}
+	if len(names) > 1 {
+		in.notice("warning: --file takes one value, so only the last counts")
+	}
+}
 
 // takeManifests adds the manifests among the arguments to the meaning, and returns the other arguments.
 func (in *interpreter) takeManifests(arguments []*argument) (others []string) {
@@ -163,12 +178,16 @@ func (in *interpreter) takeForTest(files, words []*argument) error {
 			return err
 		}
 	}
-	isAlone := m.URL == "" && !slices.ContainsFunc(words, func(a *argument) bool { return a.kind == container })
-	switch {
-	case m.URL != "" && m.File != "":
+	if m.URL != "" && m.File != "" {
 		return fmt.Errorf("a URL and --file %q given; write the URL into the file, as traffic.url", m.File)
-	case !isAlone && len(words) > 1:
-		return errors.New("a URL, a Compose file or an image is the only argument; give a scenario file with --file")
+	}
+	alone, found := lists.Find(words, func(a *argument) bool { return a.kind == url || a.kind == container })
+	switch {
+	case found && len(words) > 1 && alone.kind == url:
+		return errors.New("a URL goes with no other argument; leave out the URL, or the others")
+	case found && len(words) > 1:
+		return fmt.Errorf("%s is tested in Docker, and goes with no other argument; leave it out to test manifests, "+
+			"and give a scenario file with --file", alone.text)
 	}
 	return nil
 }

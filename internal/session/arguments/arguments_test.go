@@ -93,6 +93,8 @@ func TestInterpret(t *testing.T) {
 	for typed, want := range map[string]string{
 		"check s.yaml":                          "file s.yaml",
 		"check -f s.json":                       "file s.json",
+		"check -f s.json -f s.yaml":             "file s.yaml, notice",
+		"ci k8s/build":                          "",
 		"check broken.yaml":                     "file broken.yaml",
 		"check compose.yaml -f s.yaml":          "file s.yaml",
 		"check deploy/api -f new.yaml":          "file new.yaml, workload deploy/api",
@@ -138,6 +140,7 @@ func TestInterpretRefuses(t *testing.T) {
 		"check web.yaml setings.yaml":  `there is no file or folder "setings.yaml"`,
 		"check web.yaml values.yaml":   "values.yaml holds no Kubernetes objects",
 		"check k8s deploy/a deploy/b":  "name one workload",
+		"check k8s/prod":               "there is no folder k8s/prod",
 		"check k9s/":                   "there is no folder k9s/",
 		"check blank --path":           "blank has no manifests",
 		"check - -f /dev/stdin":        "but not both",

@@ -45,7 +45,7 @@ func (in *interpreter) settleFolder(a *argument, all []*argument) error {
 		a.kind = scenarioFolder
 		if hasManifests {
 			in.notice("%[1]s is taken as a folder of scenario files, so its manifests are not tested. To test them, "+
-				"name one workload and its scenario file instead: %[1]s deploy/NAME --file FILE", shell.Word(a.text))
+				"name one workload, without -l and -A: %[1]s deploy/NAME --file SCENARIO_FILE", shell.Word(a.text))
 		}
 	case hasManifests:
 		a.kind = manifests

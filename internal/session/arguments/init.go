@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/input"
 )
@@ -30,6 +32,9 @@ func (in *interpreter) startOfCommand() int {
 func (in *interpreter) isProgram(text string) bool {
 	if input.IsPipe(text) || isAbsentWorkload(text) {
 		return false
+	}
+	if _, err := os.Stat(text); err != nil { // the pipeline may run in another folder
+		return !strings.HasSuffix(text, "/") && !slices.Contains([]string{".yaml", ".yml"}, filepath.Ext(text))
 	}
 	a := &argument{text: text}
 	return in.classify(a) == nil && a.kind != manifests && a.kind != folder

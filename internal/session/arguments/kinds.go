@@ -76,7 +76,7 @@ func (in *interpreter) classify(a *argument) (err error) {
 		a.kind = missing
 	case strings.Contains(a.text, "://"):
 		a.kind = url
-	case strings.HasSuffix(a.text, "/") && !isWorkloadName(a.text+"name"): // "deploy/" has an error of its own
+	case isMissingFolder(a.text):
 		err = fmt.Errorf("there is no folder %s; name manifests, or a workload such as deploy/web", a.text)
 	case looksLikeWorkload(a.text):
 		a.kind = workload
@@ -127,10 +127,22 @@ func isWorkloadName(text string) bool {
 	return err == nil && len(validation.IsDNS1123Subdomain(target.Object)) == 0
 }
 
+// isMissingFolder reports whether a path that does not exist is meant as a folder, like k8s/ or k8s/prod. "deploy/" is
+// a workload without its name, and has an error of its own.
+func isMissingFolder(path string) bool {
+	first, _, hasSlash := strings.Cut(path, "/")
+	if !hasSlash || isWorkloadName(first+"/name") {
+		return false
+	}
+	parent, err := os.Stat(filepath.Dir(path))
+	return strings.HasSuffix(path, "/") || (err == nil && parent.IsDir() && filepath.Ext(path) == "")
+}
+
 // looksLikeWorkload reports whether text is written like KIND/NAME. The kind may be wrong: the error about that lists
 // the right kinds.
 func looksLikeWorkload(text string) bool {
 	kind, name, hasSlash := strings.Cut(text, "/")
 	isPath := slices.Contains([]string{"", ".", ".."}, kind) || strings.Contains(name, "/")
-	return hasSlash && !isPath && !slices.Contains([]string{".yaml", ".yml"}, filepath.Ext(name))
+	isJSON := filepath.Ext(name) == ".json" && !isWorkloadName(text)
+	return hasSlash && !isPath && !isJSON && !slices.Contains([]string{".yaml", ".yml"}, filepath.Ext(name))
 }

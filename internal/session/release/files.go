@@ -97,21 +97,28 @@ func (c Config) readRendered(ctx context.Context, path string, request Request) 
 	switch {
 	case err != nil:
 		return contents{}, err
+	case len(places) == 0 && len(c.Manifests) > 1 && isChart(path):
+		return contents{}, fmt.Errorf("the chart %s has no workload, so nothing tells the name of its release; "+
+			"give its objects as <(helm template NAME %s)", path, shell.Word(folderOf(path)))
 	case len(places) == 0 && len(c.Manifests) > 1:
-		return contents{}, fmt.Errorf("%s has no workload, so Plimsoll does not render it; "+
-			"pipe its objects in instead, as in <(%s %s)", path, rendererOf(path), shell.Word(folderOf(path)))
+		return readSettingsOverlay(ctx, path, request)
 	case len(places) == 0:
 		return contents{}, nil
 	}
 	return contentsOf(source, places)
 }
 
-// rendererOf returns the command that prints the objects of an overlay or a chart.
-func rendererOf(path string) string {
-	if isChart(path) {
-		return "helm template"
+// readSettingsOverlay returns the objects of an overlay without a workload, such as one that generates ConfigMaps.
+func readSettingsOverlay(ctx context.Context, path string, request Request) (contents, error) {
+	where, err := sources.Where{Path: cmp.Or(rootKustomization(path), folderOf(path))}.Resolved()
+	if err != nil {
+		return contents{}, err
 	}
-	return "kubectl kustomize"
+	all, err := sources.Render(ctx, where, sources.Want{Namespace: request.Namespace, AnyObject: true})
+	if err != nil || len(all) == 0 {
+		return contents{}, err
+	}
+	return contentsOf(path, placesOf(all))
 }
 
 // rootKustomization returns the kustomization file of an overlay at the root of a checkout, and "" for any other path.

@@ -135,10 +135,14 @@ func TestOwnWorkloadOfAFolderIsMeant(t *testing.T) {
 }
 
 func TestSeveralManifests(t *testing.T) {
-	inFolderWith(t, repository())
+	files := repository()
+	files["overlay/kustomization.yaml"] = "resources: [settings.yaml]\n"
+	files["overlay/settings.yaml"] = settings
+	inFolderWith(t, files)
 	piped := input.Piped{"-": []byte(settings)}
 	for _, c := range []struct{ manifests, source string }{
 		{"plain/settings.yml plain/web.yaml", "plain/web.yaml"},
+		{"overlay plain/web.yaml", "plain/web.yaml"},
 		{"plain plain/web.yaml", "plain"},
 		{"kustomize/test -", filepath.Join("kustomize/test", "kustomization.yaml")},
 	} {

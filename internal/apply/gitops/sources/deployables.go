@@ -87,7 +87,7 @@ func (s *search) renderWhole(r *root) ([]object, error) {
 // isWanted reports whether o is the wanted workload, or has a Pod template if no workload is named.
 func (s *search) isWanted(o object) bool {
 	if s.want.Name == "" {
-		return get(o.value, "spec.template.spec.containers") != nil
+		return s.want.AnyObject || get(o.value, "spec.template.spec.containers") != nil
 	}
 	return o.kind == s.want.Kind && o.name == s.want.Name
 }

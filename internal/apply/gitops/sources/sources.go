@@ -25,6 +25,8 @@ import (
 // Want is a workload and what it shall get.
 type Want struct {
 	Kind, Namespace, Name string
+	// AnyObject makes Render return the places without a workload too.
+	AnyObject bool
 	// HasNamesakes: other namespaces have a workload of this kind and name, so its manifest has to name its own.
 	HasNamesakes bool
 	// Settings are written for the Limits that were searched; 0 removes a value.
