@@ -56,8 +56,8 @@ func (in *interpreter) settleFolder(a *argument, all []*argument) error {
 	case in.Command == TestMany && len(all) == 1 && !in.IsForOne:
 		a.kind = scenarioFolder // the run of several workloads says that the folder has none
 	default:
-		return fmt.Errorf("%s has no manifests: no .yaml, .yml or .json file in or below it holds a Kubernetes object; "+
-			"name another folder, or a workload such as deploy/web", a.text)
+		return fmt.Errorf("%s has no manifests: no .yaml, .yml or .json file in or below it holds a Kubernetes "+
+			"object; name another folder, or a workload such as deploy/web", a.text)
 	}
 	return nil
 }

@@ -45,8 +45,8 @@ func withoutOtherEnvironments(set manifest.Set, folder string, workload manifest
 	return set
 }
 
-// checkSettingsOnce returns an error if two folders have different versions of a ConfigMap or a Secret that the workload
-// uses. Nothing tells which of them is deployed.
+// checkSettingsOnce returns an error if two folders have different versions of a ConfigMap or a Secret that the
+// workload uses. Nothing tells which of them is deployed.
 func checkSettingsOnce(objects []manifest.Object, workload manifest.Object) error {
 	settings := settingsOf(workload, objects)
 	namespaceOf := func(o manifest.Object) string { return cmp.Or(o.GetNamespace(), workload.GetNamespace()) }

@@ -185,19 +185,6 @@ func withoutRepeats(objects []manifest.Object) []manifest.Object {
 	})
 }
 
-// checkNotEncrypted returns an error for a ConfigMap that SOPS has encrypted, and for an object whose very kind is
-// encrypted. An encrypted Secret is no mistake: a controller decrypts it, and the copy takes it from the namespace.
-func checkNotEncrypted(objects []manifest.Object) error {
-	for _, o := range objects {
-		isNeeded := o.GetKind() == deployed.ConfigMapKind || strings.HasPrefix(o.GetKind(), "ENC[")
-		if o.Object["sops"] != nil && isNeeded {
-			return o.Explain(errors.New("it is encrypted with SOPS; name the other manifests, " +
-				"and give this one as <(sops decrypt FILE)"))
-		}
-	}
-	return nil
-}
-
 // placesOrAll returns the places that have the wanted workload. If none has it, placesOrAll returns the places of all
 // workloads, so that the error can list the workloads.
 func (c Config) placesOrAll(ctx context.Context, path string, request Request) ([]place, error) {

@@ -65,6 +65,8 @@ func TestUnreadableFileStopsTheRun(t *testing.T) {
 		"a link as text":   "../shared/settings.yaml",
 		"apiversion":       strings.Replace(settings, "apiVersion", "apiversion", 1),
 		"Kind":             strings.Replace(settings, "kind", "Kind", 1),
+		"configmap":        strings.Replace(settings, "ConfigMap", "configmap", 1),
+		"no name":          strings.Replace(settings, "name:", "Name:", 1),
 		"a merge conflict": "<<<<<<< HEAD\n" + settings + "=======\n",
 		"cut-off JSON":     `{"apiVersion": "v1", "ki`,
 		"a template":       "{{ if .Values.on }}\n" + settings + "{{ end }}\n",

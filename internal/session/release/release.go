@@ -143,7 +143,7 @@ func (r *Release) readManifests(ctx context.Context, c Config, request Request) 
 	}
 	all.Objects = withoutRepeats(all.Objects)
 	_, warnings, err := snapshot.Checked(all)
-	if err = cmp.Or(checkNotEncrypted(all.Objects), err); err != nil {
+	if err = cmp.Or(checkUsable(all.Objects), err); err != nil {
 		return err
 	}
 	if len(parts) == 1 {

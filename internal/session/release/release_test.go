@@ -143,7 +143,9 @@ func TestVersionsHaveTheirOwnID(t *testing.T) {
 	inFolderWith(t, repository())
 	seen := map[string]bool{}
 	for _, c := range []Config{
-		{Manifests: []string{"plain"}}, {Manifests: []string{"plain/web.yaml"}}, {Manifests: []string{"plain"}, Images: []string{"app=web:2"}},
+		{Manifests: []string{"plain"}},
+		{Manifests: []string{"plain/web.yaml"}},
+		{Manifests: []string{"plain"}, Images: []string{"app=web:2"}},
 	} {
 		first, err := c.Read(t.Context(), Request{})
 		again, _ := c.Read(t.Context(), Request{})
