@@ -229,8 +229,10 @@ func TestAResumedLogKeepsItsValues(t *testing.T) {
 func TestScenarioFilesAreRead(t *testing.T) {
 	for _, name := range RunsWith(t, "scenarios.yaml") {
 		var said []string
-		_, err := scenarios.Read("scenarios.yaml", Read(t, name, "scenarios.yaml"),
-			scenarios.Environment{Warn: func(p scenarios.Problem) { said = append(said, p.String()) }})
+		_, err := scenarios.Read("scenarios.yaml", Read(t, name, "scenarios.yaml"), scenarios.Environment{
+			Warn:     func(p scenarios.Problem) { said = append(said, p.String()) },
+			ReadFile: func(file string) ([]byte, error) { return Read(t, name, file), nil },
+		})
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 		}

@@ -36,6 +36,7 @@ func TestEarlierSearchesGoOn(t *testing.T) {
 		"c28e9f3/tune", "c28e9f3/failed-soak", "9e34f44/tune", "a5042d0a/tune", "1aff9347/tune", "f89d3560/tune",
 		"1ce321eb/tune",
 		"aa55a5f1/tune",
+		"d3d276e3/visits",
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := open(t, name)

@@ -54,6 +54,17 @@ func TestRecordsOfAnEarlierReleaseAreRead(t *testing.T) {
 	}
 }
 
+func TestRecordsOfFormat2AreRead(t *testing.T) {
+	tests, err := parseConfirmed(string(releases.Read(t, "d3d276e3/manifests", confirmedFile)))
+	if err != nil || len(tests) != 4 || tests[3].to != 180<<20 || tests[3].place() != "the manifest k8s/web.yaml" {
+		t.Errorf("%+v, %v", tests, err)
+	}
+	values := commit{message: string(releases.Read(t, "d3d276e3/scan", "commit-messages.txt"))}.records()
+	if len(values) != 4 || values[0].to != 740 || values[3].want().Name != "web" {
+		t.Errorf("%+v", values)
+	}
+}
+
 func FuzzConfirmed(f *testing.F) {
 	f.Add(strings.Join([]string{"<<<<<<< HEAD", apiLine, "=======", webLine, ">>>>>>> b", cpuLine}, "\n"))
 	f.Fuzz(func(t *testing.T, text string) {
