@@ -1,6 +1,6 @@
 # Two commands do everything on a fresh Debian or Ubuntu with Go, git and make: `make demo` and `make test`.
-# What a target needs beyond Go it installs itself as root on Debian or Ubuntu; otherwise it names the one command that
-# does (test/need.sh). CI calls these same targets.
+# Neither installs a system package. Other targets install what they need as root on Debian or Ubuntu; otherwise they
+# name the command that does (test/need.sh). CI calls these same targets.
 #
 # This file has the everyday targets. It includes the proofs, the benchmarks and the publishing targets at its end.
 
@@ -10,7 +10,7 @@ SHELL := /bin/bash
 MAKEFLAGS += --no-print-directory
 
 GO ?= go
-# The packages that `make test`, `race` and `e2e` test. For one package (PACKAGES=./tuner) they do nothing else.
+# The packages that `make test`, `integration`, `race` and `e2e` test. With PACKAGES=./tuner, they install nothing.
 PACKAGES ?= ./...
 # A regular expression of the tests to run, or of the cases that a proof plays.
 ONLY ?=
@@ -22,10 +22,10 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unkn
 BUILD = CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-buildid= -s -w -X main.buildVersion=$(VERSION)'
 
 # As `make build` compiles, so that nothing is compiled twice.
-unit lint cluster cluster-needs: export CGO_ENABLED = 0
-unit lint cluster cluster-needs: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
+lint cluster cluster-needs: export CGO_ENABLED = 0
+lint cluster cluster-needs: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 
-.PHONY: help build demo unit test lint golden cluster cluster-down cluster-needs vm-needs clean
+.PHONY: help build demo unit test integration lint golden cluster cluster-down cluster-needs vm-needs clean
 
 # $(call list,GROUP,TITLE) prints the title, and then each target whose "##" comment begins with the group.
 list = printf '\n%s\n' '$(2)'; sed -nE 's/^([a-z0-9-]+):.*\#\# $(1): /\1|/p' $(MAKEFILE_LIST) | \
@@ -43,14 +43,14 @@ build: ## Everyday: build bin/plimsoll, the kubectl plugin and the demo service
 demo: build ## Everyday: find the demo service's limits on this machine, in about five minutes
 	bin/plimsoll demo
 
-# These packages run whole commands, start programs, or run in real time.
-NOT_UNIT = /(test|bench|examples|cmd)/|/(gitops|loadgen|loadgen/remote|process|session/runner|workload/local)$$
-unit: ## Everyday: the unit tests, in about two minutes at most with warm caches; it installs nothing
-	@CI= GOGC=400 PLIMSOLL_TIER=unit $(GO) test -short -vet=off -p=3 \
-	  $$($(GO) list ./... | grep -vE '$(NOT_UNIT)') | grep -v 'no test files'
-
-test: ## Everyday: lint and real runs too; as root it installs packages. CI=true adds a cluster
+test: ## Everyday: the tests that need only Go and Git, in about four minutes with warm caches
 	@GO='$(GO)' test/all.sh test $(PACKAGES)
+
+# This is an earlier name of `make test`.
+unit: test
+
+integration: ## Everyday: the tests that need a cluster or other programs; as root it installs them
+	@GO='$(GO)' test/all.sh integration $(PACKAGES)
 
 # The scripts in internal/ci are parts of one, without a first line of their own.
 SCRIPTS = .ci/run $(shell git ls-files '*.sh' ':!test/oracle/services' ':!test/oracle/envelope' ':!internal/ci')
@@ -81,7 +81,7 @@ lint: ## Everyday: the linters of each language, apidiff, and the rules on impor
 golden: ## Everyday: rewrite the golden files; read the diff before you commit it
 	@for package in $$(grep -rlE --include='*_test.go' 'Bool(Var)?\(.*"update"|test/support/golden"' . | \
 	  xargs -r -n1 dirname | sort -u); do \
-	  $(GO) test -count=1 $$package -update; done
+	  PLIMSOLL_TIER=e2e $(GO) test -count=1 $$package -update; done
 	@git --no-pager diff --stat -- '*testdata*'
 
 # What a cluster needs of the machine. Its programs are built once, into the user's cache directory: minutes, not seconds.

@@ -37,4 +37,5 @@ loadtest-tools: ## Speed: install JMeter, Locust, Artillery and k6, for the test
 
 loadtest-compare: ## Speed: the same load from each of them; prints the tables of docs/load.md
 	PATH="$$PATH:$(CURDIR)/.cache/artillery/node_modules/.bin" JAVA_CLASSPATH=$(CURDIR)/.cache/jmeter:/usr/share/java/xstream.jar \
-	  $(GO) test -count=1 -v -run 'TestSameLoad|TestConnections' ./examples/shop -args -compare $(or $(COMPARE),1m)
+	  PLIMSOLL_TIER=proof $(GO) test -count=1 -v -run 'TestSameLoad|TestConnections' ./examples/shop \
+	  -args -compare $(or $(COMPARE),1m)

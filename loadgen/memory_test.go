@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // serveFixed answers every HTTP/1.1 hit on l with the same bytes and allocates nothing per hit, until l is closed.
@@ -120,9 +121,7 @@ func replay(t testing.TB, length time.Duration, halfway, ended func()) Result {
 }
 
 func TestMemoryIsFlatHoweverLongTheRun(t *testing.T) {
-	if testing.Short() {
-		t.Skip("replays an hour")
-	}
+	tier.E2E(t)
 	var before, after runtime.MemStats
 	result := replay(t, time.Hour, func() { runtime.ReadMemStats(&before) }, func() { runtime.ReadMemStats(&after) })
 	if result.Hits != 3_600_000 || len(result.Invalid) > 0 {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 func constant(rate float64, length time.Duration) scenarios.Stage {
@@ -137,7 +138,7 @@ func randomShape(r *rand.Rand) scenarios.Scenario {
 
 func TestScheduleAgreesWithNumericIntegration(t *testing.T) {
 	rounds := 300
-	if testing.Short() {
+	if !tier.RunsE2E() {
 		rounds = 40
 	}
 	for seed := range uint64(rounds) {

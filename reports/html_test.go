@@ -36,7 +36,7 @@ type tab struct {
 // browser starts headless Chromium, or skips.
 func browser(t *testing.T) context.Context {
 	t.Helper()
-	tier.Slow(t)
+	tier.Integration(t)
 	path := ""
 	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
 		if found, err := exec.LookPath(name); err == nil {
@@ -386,10 +386,8 @@ func BenchmarkHTML200Trials(b *testing.B) {
 
 // TestScreenshots makes the picture of docs/troubleshooting.md from the report of a real run.
 func TestScreenshots(t *testing.T) {
+	tier.Proof(t, "make screenshots")
 	path := os.Getenv("REPORT_PAGE")
-	if path == "" {
-		t.Skip("make screenshots runs it")
-	}
 	html, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)

@@ -8,8 +8,6 @@ import (
 	"testing"
 
 	"go.yaml.in/yaml/v4"
-
-	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // oddScalars are put in the place of every value of the good files, one at a time.
@@ -26,7 +24,6 @@ const share = 12
 // TestEveryValueReplaced: whatever stands in the place of one value, Read gives a File that keeps its promises, of a text
 // that the schema accepts too, or problems at places that exist.
 func TestEveryValueReplaced(t *testing.T) {
-	tier.Slow(t)
 	compiled := compiledSchema(t)
 	for _, path := range []string{"testdata/good/everything.yaml", "testdata/good/grpc.yaml", "testdata/good/simulated.yaml"} {
 		src, err := os.ReadFile(path)

@@ -1,114 +1,169 @@
 #!/bin/bash
-# all.sh TIER PACKAGE...: what `make test`, `make race` and `make e2e` do; docs/internals/testing.md says what each
-# holds. For ./... it installs what the tests need. GO is the go command, ONLY a regular expression of tests, and
-# MINUTES the time after which no test goes on.
-# With RESUME=yes, `make e2e` leaves out the slow tests that have passed at this commit.
+# all.sh TARGET PACKAGE...: runs the tests of `make test`, `make integration`, `make e2e` or `make race`.
+# docs/internals/testing.md says what each target holds. These variables are read:
+#   GO       the go command
+#   ONLY     a regular expression of the tests to run
+#   MINUTES  the time after which no test goes on
+#   BESIDE   a command that runs beside the tests that need no quiet machine, such as "make lint"
+#   RESUME   if "yes", `make e2e` leaves out the slow tests that have passed at this commit
+#   EVENTS   a file in which the events of `go test -json` are kept
 set -euo pipefail
-export GO=${GO:-go} ONLY=${ONLY:-} PLIMSOLL_TIER=$1
+target=$1
 shift
-whole=; if [ "$*" = ./... ]; then whole=yes; fi
-ci=; if [ "${CI:-}" = true ]; then ci=yes; fi
-most_busy=2 # skips for a busy machine; a run with more has measured too little
+GO=${GO:-go}
+module=github.com/plimsoll/plimsoll
 
-# As make build compiles, so that lint, the tests and the cluster's programs share what they compile.
+# These packages measure time or memory, so nothing else runs beside them.
+quiet='/(loadgen|loadgen/remote|internal/workload/local|test/e2e|test/e2e/kube|test/engine)$'
+# These packages have concurrent code and do not import Kubernetes, so the race detector is cheap for them.
+concurrent='/(loadgen(/.*)?|observer|internal/session/runner|internal/workload/local)$'
+
+# The flags are those of `make build`, so that the build, the linters and the tests share what they compile.
 GOFLAGS="$("$GO" env GOFLAGS) -trimpath"
-PACKAGES=$("$GO" list "$@")
-export CGO_ENABLED=0 GOFLAGS PACKAGES
-
-# The race detector needs everything compiled once more. CI affords that for the concurrent code that does not import Kubernetes.
-export RACE='^$'
-minutes=80
-case $PLIMSOLL_TIER in
-test) if [ -n "$ci" ]; then RACE='/(loadgen(/.*)?|observer|internal/session/runner|internal/workload/local)$'; fi ;;
-race) RACE=. PACKAGES=$(grep -v /test/ <<<"$PACKAGES") ;; # those below test/ only start programs
-e2e) minutes=270 ;;
-esac
-export DEADLINE=$(($(date +%s) + 60 * ${MINUTES:-$minutes}))
+export CGO_ENABLED=0 GOFLAGS
+# The compiler and the linker are faster with fewer collections. The tests do not get this setting.
+export GOGC=400
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 failures=()
 
-# PASSED lists the tests that have passed at this commit. With changed files there is no commit to keep them for.
-export PASSED=$work/passed
-if [ "$PLIMSOLL_TIER" = e2e ] && commit=$(git rev-parse HEAD 2>/dev/null) && [ -z "$(git status --porcelain)" ]; then
+# with_markers prints those of the given packages whose tests can call a marker of a later tier.
+with_markers() {
+  "$GO" list -test -f '{{.ImportPath}} {{join .Deps " "}} ' "$@" |
+    sed -nE "s#^([^ ]+)\.test (.* )?$module/test/support/tier .*#\1#p"
+}
+
+export PLIMSOLL_TIER=$target
+packages=$("$GO" list "$@")
+racing='^$'
+minutes=80
+package_minutes=25
+case $target in
+integration)
+  racing=$concurrent
+  packages=$({ with_markers "$@" && { grep -E "$racing" <<<"$packages" || true; }; } | sort -u)
+  ;;
+e2e)
+  minutes=270
+  package_minutes=180
+  quiet="$quiet|/test/(docs|kill|restore)\$" # in this tier they run whole searches
+  ;;
+race)
+  PLIMSOLL_TIER='test'
+  racing=.
+  packages=$(grep -v /test/ <<<"$packages") # the tests below test/ only start programs
+  ;;
+esac
+deadline=$(($(date +%s) + 60 * ${MINUTES:-$minutes}))
+
+# This file lists the tests that have passed. A checkout with changed files has no commit to keep the list for.
+passed=$work/passed
+if [ "$target" = e2e ] && commit=$(git rev-parse HEAD 2>/dev/null) && [ -z "$(git status --porcelain)" ]; then
   mkdir -p .cache/e2e
-  PASSED=$PWD/.cache/e2e/$commit
+  passed=$PWD/.cache/e2e/$commit
 fi
-if [ "${RESUME:-}" != yes ]; then rm -f "$PASSED"; fi
-touch "$PASSED"
+if [ "${RESUME:-}" != yes ]; then rm -f "$passed"; fi
+touch "$passed"
 
-# install_needs may fail for any of them: the tests that need it skip, and say why.
-install_needs() {
-  test/need.sh chromium chromium || true
-  test/need.sh tmux tmux || true
-  test/workers/install.sh || true
-  if [ -n "$ci" ] || [ "$PLIMSOLL_TIER" = e2e ]; then test/need.sh prometheus prometheus || true; fi
-  if [ "$PLIMSOLL_TIER" = e2e ]; then
-    PATH=$PATH:/usr/sbin test/oracle/services/quiet-install.sh nginx nginx || true
-    PATH=$PATH:/usr/sbin test/need.sh nghttpd nghttp2-server || true
-    test/need.sh mkdocs mkdocs-material || true
-    make loadtest-tools || true
+# matching and others print the lines of their input that match a regular expression, or that do not.
+matching() { grep -E "$1" || true; }
+others() { grep -vE "$1" || true; }
+
+# prepare installs and builds what the tests start.
+prepare() {
+  local installer=
+  if [ "$PLIMSOLL_TIER" != test ] && [ "$*" = ./... ]; then
+    test/install.sh "$target" &
+    installer=$!
   fi
-}
-
-wants_cluster() {
-  [ -z "${PLIMSOLL_CLUSTER:-}${PLIMSOLL_KUBECONFIG:-}" ] && grep -qE '/test/(docs|e2e/kube|operator|restore)$' <<<"$PACKAGES" &&
-    { [ "$PLIMSOLL_TIER" = e2e ] || { [ -n "$ci" ] && [ "$(uname) $(id -u)" = 'Linux 0' ]; }; }
-}
-
-announce() {
-  cat <<'TEXT'
-make test takes about 50 minutes on two cores with CI=true, and less without. make unit gives a quick answer.
-As root on Debian or Ubuntu, it installs what is missing of these:
-  for the tests    Chromium, tmux, Redis, RabbitMQ, Celery, Sidekiq and Active Job
-  for the linters  ShellCheck, Pyflakes, RuboCop, PHP and npm
-  with CI=true     Prometheus, gcc, iptables, iproute2, the CNI plugins, pkg-config and libseccomp
-Your caches get Go tools, ESLint and TypeScript, and with CI=true Helm and the programs of a cluster.
-TEXT
-}
-
-if [ -n "$whole" ] && [ "$PLIMSOLL_TIER" = test ]; then announce; fi
-if [ -n "$whole" ]; then install_needs & fi
-if [ -n "$whole" ] || grep -qE '/test/(docs|e2e|e2e/kube|engine|kill|operator|restore|workers)$' <<<"$PACKAGES"; then
-  make build # once for all tests that start them
+  make build
   export PLIMSOLL_BIN=$PWD/bin/plimsoll PLIMSOLL_DEMO_BIN=$PWD/bin/demoservice
-fi
-wait
-if [ "$RACE" != '^$' ] && ! test/need.sh gcc gcc libc6-dev; then
-  if [ "$PLIMSOLL_TIER" = race ]; then exit 1; fi
-  echo 'WARNING: no C compiler, so the tests run without the race detector'
-  RACE='^$'
-fi
-if wants_cluster; then make cluster-needs || failures+=('make cluster-needs, see above'); fi
-if [ -n "$whole" ] && [ "$PLIMSOLL_TIER" = test ]; then make lint || failures+=('make lint, see above'); fi
+  "$GO" build -o "$work/summary" ./test/summary
+  gotestsum=$("$GO" tool -n -modfile=test/tools/go.mod gotestsum)
+  if [ -n "$installer" ]; then wait "$installer"; fi
+  if [ "$racing" != '^$' ]; then test/need.sh gcc gcc libc6-dev; fi
+  if wants_cluster; then make cluster-needs || failures+=('make cluster-needs'); fi
+}
+
+# wants_cluster succeeds if the tests start a cluster of their own, and if this machine can run one.
+wants_cluster() {
+  [ "$PLIMSOLL_TIER" != test ] && [ "$(uname) $(id -u)" = 'Linux 0' ] && [ -z "${PLIMSOLL_KUBECONFIG:-}" ] &&
+    grep -qE '/(internal/session|test/(docs|e2e/kube|operator|restore|scan))$' <<<"$packages"
+}
+
+# progress names each slow test below test/ when it ends, because those packages take minutes.
+progress() {
+  local event='.*"Action":"pass","Package":"[^"]*/(test/[^"]*)","Test":"([^"/]*)","Elapsed":([0-9]{2,}).*'
+  sed -unE "s|$event|     \1 \2 (\3s)|p" >&2
+}
+
+# remember adds each test that passes to the file $passed.
+remember() {
+  sed -unE 's|.*"Action":"pass","Package":"([^"]*)","Test":"([^"/]*)",.*|\1 \2|p' >>"$passed"
+}
+
+# go_test PACKAGES FLAG...: tests the packages, and adds their events to the file $events. The summary judges the events.
+go_test() {
+  local names=$1 left
+  shift
+  if [ -z "$names" ]; then return; fi
+  left=$(((deadline - $(date +%s)) / 60))
+  if ((left < 1)); then
+    echo "no time is left for $names"
+    return
+  fi
+  if ((left > package_minutes)); then left=$package_minutes; fi
+  # shellcheck disable=SC2086 # each word of $names is a package
+  "$GO" test -json -vet=off -exec 'env -u GOGC' "-timeout=${left}m" "-run=${ONLY:-}" "$@" $names </dev/null |
+    tee -a "$events" >(progress) >(remember) |
+    "$gotestsum" --format=pkgname --format-icons=text --format-hide-empty-pkg --hide-summary=skipped \
+      --raw-command -- cat | sed -u '/^DONE /d; /^$/d' || true
+}
+
+# run PACKAGES FLAG...: tests the packages, and uses the race detector for those that $racing matches.
+run() {
+  local names=$1
+  shift
+  go_test "$(others "$racing" <<<"$names")" "$@"
+  CGO_ENABLED=1 go_test "$(matching "$racing" <<<"$names")" "$@" -race
+}
+
+# run_alone tests one package. It uses no cached result, because Go's cache knows nothing of cgroups and clusters.
+run_alone() {
+  local ended
+  ended=$(awk -v package="$1" '$1 == package { print $2 }' "$passed" | paste -sd '|' -)
+  run "$1" -count=1 -parallel=4 "-skip=^($ended)\$"
+}
+
+prepare "$@"
 echo "The tests begin after $((SECONDS / 60)) min $((SECONDS % 60)) s."
+events=$work/events
+touch "$events"
 
-gotestsum() { "$GO" tool -modfile=test/tools/go.mod gotestsum "$@"; }
-flags=(--format=pkgname-and-test-fails --format-icons=text --format-hide-empty-pkg "--jsonfile=$work/events")
-if [ -n "$ci" ]; then # it shares its machine
-  flags+=(--rerun-fails=1 --rerun-fails-run-root-test --rerun-fails-abort-on-data-race "--rerun-fails-report=$work/again")
+beside=
+if [ -n "${BESIDE:-}" ]; then
+  nice bash -c "$BESIDE" >"$work/beside" 2>&1 &
+  beside=$!
 fi
-# Its closing line is held back, to be the last of the run.
-exec 3>&2
-gotestsum "${flags[@]}" --raw-command -- test/events.sh | tee "$work/log" | sed -u '/^DONE /d' || failures+=('tests, see above')
+# The packages below test/ mostly wait for other programs. They begin first, and the other tests fill their pauses.
+together=$(others "$quiet" <<<"$packages")
+run "$(matching /test/ <<<"$together" && others /test/ <<<"$together")" -p=4
+if [ -n "$beside" ]; then
+  wait "$beside" || failures+=("$BESIDE")
+  echo "=== $BESIDE"
+  cat "$work/beside"
+fi
 
-echo '=== The ten slowest tests'
-gotestsum tool slowest --jsonfile "$work/events" --threshold 1ns | sed -E 's|^[^ ]*/plimsoll/plimsoll/||' | awk '$2 !~ "/" && ++n <= 10'
-if [ -s "$work/again" ]; then
-  echo '=== Failed, and tried again'
-  cat "$work/again"
+for package in $(matching "$quiet" <<<"$packages"); do run_alone "$package"; done
+
+if [ "${CI:-}" = true ]; then
+  "$work/summary" -second-tries "$events" >"$work/again"
+  while read -r package name; do ONLY="^$name\$" run "$package" -count=1 -parallel=4; done <"$work/again"
 fi
-if [ -n "$whole" ] && [ "$PLIMSOLL_TIER" = test ]; then
-  echo '=== Not run here'
-  if [ -z "$ci" ]; then echo 'CI=true make test  as root, it also builds a cluster for the tests that need one, and installs Helm and Prometheus'; fi
-  echo 'make e2e           every test on a cluster, and the runs that take minutes'
-  echo 'make race          all unit tests with the race detector'
-  echo 'make proofs        lists the long proofs: e2e-long, e2e-v2, restore, kill, fuzz, compare and others'
-fi
-busy=$(grep -cE '"Output":" *[a-z0-9_]+\.go:[0-9]+: the machine was too busy to measure:' "$work/events") || true
-if ((busy > most_busy)); then failures+=("$busy tests skipped because the machine was too busy; $most_busy may"); fi
-for failure in ${failures[@]+"${failures[@]}"}; do echo "FAIL: $failure"; done
-echo
-grep '^DONE ' "$work/log" | tail -n 1
+
+if [ -n "${EVENTS:-}" ]; then cp "$events" "$EVENTS"; fi
+for failure in ${failures[@]+"${failures[@]}"}; do echo "FAILED: $failure, see above"; done
+echo "make $target took $((SECONDS / 60)) min $((SECONDS % 60)) s."
+"$work/summary" -packages "$packages" "$events"
 [ ${#failures[@]} = 0 ]

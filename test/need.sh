@@ -29,6 +29,7 @@ echo "$command is missing, installing: $*"
 export DEBIAN_FRONTEND=noninteractive
 log=$(mktemp)
 trap 'rm -f "$log"' EXIT
+install+=" -o DPkg::Lock::Timeout=600" # the linters and the tests may install at the same time
 if $install </dev/null >"$log" 2>&1; then exit 0; fi
 if apt-get update </dev/null >"$log" 2>&1 && $install </dev/null >>"$log" 2>&1; then exit 0; fi
 tail -n 5 "$log"

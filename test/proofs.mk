@@ -17,6 +17,12 @@ kind = sigs.k8s.io/kind@v0.33.0
 kill check-versions restore e2e-v2 e2e-long hold days evidence history learned compare rollout paused-rollout: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
 kill restore e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
 
+# These targets run tests that call tier.Proof.
+check-versions e2e-v2 e2e-long hold days evidence whole-cluster weeks history: export PLIMSOLL_TIER = proof
+learned stall compare releases rollout paused-rollout: export PLIMSOLL_TIER = proof
+# These targets run tests of earlier tiers, with more cases.
+kill restore e2e-engine: export PLIMSOLL_TIER = e2e
+
 # As `make build` compiles, so that nothing is compiled twice.
 hold stall history compare releases: export CGO_ENABLED = 0
 hold stall history compare releases: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
@@ -78,7 +84,7 @@ e2e: ## Behaviour: all tests pass, also the slow ones on a cluster (test/kube); 
 	@GO='$(GO)' test/all.sh e2e $(PACKAGES)
 
 e2e-engine: build ## Behaviour: images and Compose files work on Docker, or ENGINE=podman; as root, or VM=1
-	PLIMSOLL_BIN='$(CURDIR)/bin/plimsoll' $(if $(VM),test/engine/vm.sh) $(GO) test -count=1 -v -timeout 60m -run '$(ONLY)' ./test/engine -args -kills=20 -seed=$(or $(SEED),1)
+	PLIMSOLL_BIN='$(CURDIR)/bin/plimsoll' $(if $(VM),test/engine/vm.sh) $(GO) test -count=1 -v -timeout 60m -run '$(or $(ONLY),.)' ./test/engine -args -kills=20 -seed=$(or $(SEED),1)
 
 e2e-v2: build ## Behaviour: check, tune and capacity work on a node with systemd and cgroup v2, in a VM
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs vm-needs; fi
@@ -89,7 +95,7 @@ e2e-kind: build .cache/bin/kind ## Behaviour: whether the cluster tests pass on 
 
 e2e-long: build ## Behaviour: whole searches work on a cluster, and 50 killed runs are restored; two hours
 	@if [ -z "$$PLIMSOLL_CLUSTER$$PLIMSOLL_KUBECONFIG" ]; then $(MAKE) cluster-needs; fi
-	$(GO) test -count=1 -v -timeout 5h -run '$(or $(ONLY),^TestLong)' ./test/e2e/kube -args -long -seed=$(or $(SEED),0)
+	$(GO) test -count=1 -v -timeout 5h -run '$(or $(ONLY),^TestLong)' ./test/e2e/kube -args -seed=$(or $(SEED),0)
 
 # Proofs that its values hold
 
@@ -114,7 +120,7 @@ evidence: build ## Values: a full heap stays, garbage goes, and page cache raise
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
 	@$(call install,tomcat-g1-17 postgres)
 	$(GO) test -count=1 -v -timeout 3h -parallel 3 -run TestEvidence ./test/oracle/pods \
-	  -args -state='$(CURDIR)/.cache/oracle/evidence' -evidence -days='$(DAYS)'
+	  -args -state='$(CURDIR)/.cache/oracle/evidence' -days='$(DAYS)'
 
 whole-cluster: build ## Values: scan is safe beside KRR's queries; TRACES=FOLDER [SKIP_DAYS=14]; 15 minutes
 	@$(MAKE) cluster-needs
@@ -129,13 +135,13 @@ weeks: build ## Values: eight weekly pull requests beside KRR's formula; TRACES=
 
 history: build ## Values: scan and tune read a real kubelet right, and real HPAs behave as before; 45 minutes
 	@$(MAKE) cluster-needs && test/need.sh prometheus prometheus
-	$(GO) test -count=1 -v -timeout 2h -run TestRealHistory ./test/scan -args -real
+	$(GO) test -count=1 -v -timeout 2h -run TestRealHistory ./test/scan
 
 learned: build ## Values: traffic from logs, /metrics and Prometheus gives values that hold; 20 minutes
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
 	@$(call install,radicale httpbin prometheus)
 	@test/oracle/services/httpbin/install.sh metrics
-	$(GO) test -count=1 -v -timeout 2h -parallel 3 -run TestLearned ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/learned' -services='$(SERVICES)' -learn -hold=4m
+	$(GO) test -count=1 -v -timeout 2h -parallel 3 -run TestLearned ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/learned' -services='$(SERVICES)' -hold=4m
 
 # Stages that have ended are kept in .cache/oracle/ordinary/APP.json: remove a file to tune its application again.
 # up.sh gets only those that are not tuned yet, because it would undo what was applied. PROVE has more flags.
@@ -174,14 +180,14 @@ compare: build ## Values: whose values survive five test cases, or DAYS=3,6: our
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
 	@$(call install,$(if $(filter 9,$(DAYS)),,nodejs httpbin caddy radicale webdis))
 	@test/oracle/services/quiet-install.sh prometheus prometheus && $(call install_apps,mariadb wordpress)
-	$(GO) test -count=1 -v -timeout 12h -parallel 25 -run TestCompare ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/compare' -compare -days='$(DAYS)' -hold=3m
+	$(GO) test -count=1 -v -timeout 12h -parallel 25 -run TestCompare ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/compare' -days='$(DAYS)' -hold=3m
 
 # Steps that have ended are kept in .cache/oracle/releases/SERVICE: remove a folder to run its step again.
 releases: build ## Values: new services, releases and launches are tested before a deploy, or CASES=N1,R2; hours
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
 	@$(call install,radicale httpbin caddy tomcat-g1-17 tomcat-g1-25 webdis nodejs)
 	@test/oracle/services/quiet-install.sh prometheus prometheus
-	$(GO) test -count=1 -v -timeout 24h -run TestReleases ./test/oracle/pods -args -releases -hold=3m -lanes=$(or $(LANES),2) \
+	$(GO) test -count=1 -v -timeout 24h -run TestReleases ./test/oracle/pods -args -hold=3m -lanes=$(or $(LANES),2) \
 	  -state='$(CURDIR)/.cache/oracle/releases' -days='$(CASES)'
 
 rollout: build ## Values: a rollout at Tomcat's new values makes its HPA add no Pod; 30 minutes

@@ -11,7 +11,6 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/workload/sim"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/tuner"
 )
@@ -135,7 +134,6 @@ func TestAnUnreachedWorkloadKeepsItsValues(t *testing.T) {
 }
 
 func TestAWorkloadWithoutValuesIsNamed(t *testing.T) {
-	tier.Slow(t)
 	for name, spoil := range map[string]func(*sim.Container){
 		"too large": func(c *sim.Container) { c.Anon = 8 * scenarios.GiB },
 		"a leak":    func(c *sim.Container) { c.Leak = 2048 },

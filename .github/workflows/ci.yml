@@ -17,10 +17,10 @@ jobs:
       matrix:
         include:
           # MINUTES ends a test that hangs, with its name, before the job's time is up.
-          - {run: make test MINUTES=40, minutes: 45}
+          - {run: make test MINUTES=25, minutes: 30}
           - {run: make race MINUTES=40, minutes: 45}
           # As root every cgroup can be written, and a cluster started: its programs are built first.
-          - {run: "sudo --preserve-env=PATH,CI,XDG_CACHE_HOME make test MINUTES=80", minutes: 90, cluster: true}
+          - {run: "sudo --preserve-env=PATH,XDG_CACHE_HOME MINUTES=65 .ci/run", minutes: 90, cluster: true}
           - {run: "sudo --preserve-env=PATH,XDG_CACHE_HOME make test-v2", minutes: 20}
           - {run: make platforms, minutes: 20}
           - {run: "sudo --preserve-env=PATH,XDG_CACHE_HOME make demo", minutes: 15}

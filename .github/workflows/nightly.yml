@@ -1,4 +1,4 @@
-# All three tiers of the tests (docs/internals/testing.md), and the tests on a cluster with each Kubernetes that
+# All tiers of the tests (docs/internals/testing.md), and the tests on a cluster with each Kubernetes that
 # kind has.
 # This workflow has never run, because the repository is not on GitHub yet.
 name: nightly
@@ -14,7 +14,7 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - {run: test, minutes: 90}
+          - {run: test lint integration, minutes: 90}
           - {run: race, minutes: 90}
           - {run: e2e, minutes: 280}
           - {run: loadtest-tools loadtest-compare, minutes: 60}

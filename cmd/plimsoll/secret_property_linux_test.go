@@ -17,8 +17,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // garden plants secrets. Each has characters that get escaped, between runs of letters that no escape changes.
@@ -125,7 +123,6 @@ func echo(encode func(string) string, place, padding int) http.HandlerFunc {
 
 // Secrets in every input reach no output, whatever a service or a load tool makes of them.
 func TestPlantedSecrets(t *testing.T) {
-	tier.Slow(t)
 	encodings := []func(string) string{strings.Clone, url.QueryEscape, html.EscapeString,
 		func(s string) string { return base64.StdEncoding.EncodeToString([]byte(s)) },
 		func(s string) string { text, _ := json.Marshal(s); return strings.ReplaceAll(string(text), "/", `\/`) },

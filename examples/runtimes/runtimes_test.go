@@ -18,6 +18,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // read copies an example to a folder of its own, and reads its scenario file there.
@@ -45,6 +46,9 @@ func TestServicesAnswer(t *testing.T) {
 		{"dotnet", "dotnet publish -o out"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			if c.name != "go" {
+				tier.Integration(t)
+			}
 			t.Parallel()
 			file, dir := read(t, c.name)
 			if program, arguments, _ := strings.Cut(c.build, " "); program != "" {

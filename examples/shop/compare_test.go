@@ -23,10 +23,11 @@ import (
 
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // "make loadtest-compare" gives it, and prints the tables of docs/load.md.
-var compared = flag.Duration("compare", 0, "how long each load of a comparison takes")
+var compared = flag.Duration("compare", time.Minute, "how long each load of a comparison takes")
 
 func steady(rate float64) scenarios.Scenario {
 	warmup := 5 * time.Second
@@ -35,9 +36,7 @@ func steady(rate float64) scenarios.Scenario {
 
 // The same page at the same rate, by each program.
 func TestSameLoad(t *testing.T) {
-	if *compared == 0 {
-		t.Skip("it takes minutes: make loadtest-compare")
-	}
+	tier.Proof(t, "make loadtest-compare")
 	const rate = 100
 	s := &shop{key: []byte("only an example")}
 	token := scenarios.NewSecret(s.sign("token", "ann", time.Now().Add(time.Hour)))
@@ -87,9 +86,7 @@ func ms(q loadgen.Quantile) float64 { return float64(q.Time) / 1e6 }
 
 // Connections of the load against as many clients as people would use.
 func TestConnectionsReachAllWorkers(t *testing.T) {
-	if *compared == 0 {
-		t.Skip("it takes minutes: make loadtest-compare")
-	}
+	tier.Proof(t, "make loadtest-compare")
 	const clients = 200 // a hit a second each
 	file, err := scenarios.ReadFile("scenarios.yaml")
 	if err != nil {

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/plimsoll/plimsoll/internal/operator/api"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 func TestNextRun(t *testing.T) {
@@ -184,6 +185,7 @@ tests:
 `
 
 func TestExampleAlertFires(t *testing.T) {
+	tier.Integration(t)
 	if _, err := exec.LookPath("promtool"); err != nil {
 		t.Skip("promtool is missing")
 	}

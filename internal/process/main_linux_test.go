@@ -13,6 +13,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 const mib = scenarios.MiB
@@ -26,6 +27,9 @@ type running struct {
 
 func start(t *testing.T, env []string, command ...string) *running {
 	t.Helper()
+	if command[0] != "sh" {
+		tier.Integration(t)
+	}
 	if _, err := exec.LookPath(command[0]); err != nil {
 		t.Skip("needs " + command[0])
 	}
@@ -74,6 +78,7 @@ func (r *running) collect() *scenarios.Bytes {
 
 // javas are the one in the PATH, those of the machine, and those that the oracle has installed.
 func javas(t *testing.T) (all []string) {
+	tier.Integration(t)
 	own, _ := exec.LookPath("java")
 	machine, _ := filepath.Glob("/usr/lib/jvm/*/bin/java")
 	oracle, _ := filepath.Glob("../../.cache/oracle/*/lib/jvm/bin/java")
@@ -91,6 +96,7 @@ func javas(t *testing.T) (all []string) {
 
 // holder compiles testdata/Holder.java, and returns its class path.
 func holder(t *testing.T) string {
+	tier.Integration(t)
 	if _, err := exec.LookPath("javac"); err != nil {
 		t.Skip("needs javac")
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 func TestCeilingOfAJVM(t *testing.T) {
@@ -94,6 +95,7 @@ func TestOtherRuntimes(t *testing.T) {
 }
 
 func TestDotNet(t *testing.T) {
+	tier.E2E(t)
 	root, _ := filepath.Abs("../../.cache/oracle/dotnet")
 	app := t.TempDir()
 	if err := os.CopyFS(app, os.DirFS(root+"/app")); err != nil {

@@ -113,7 +113,7 @@ func serve(t testing.TB, end time.Time, scrape time.Duration, pods ...pod) Metri
 
 func needPrometheus(t testing.TB) {
 	t.Helper()
-	tier.Slow(t)
+	tier.Integration(t)
 	for _, program := range []string{"prometheus", "promtool"} {
 		if _, err := exec.LookPath(program); err != nil {
 			t.Skipf("there is no %s: apt-get install prometheus", program)

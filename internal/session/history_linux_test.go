@@ -114,7 +114,7 @@ func tuneWhileQuiet(t *testing.T, c Config, w history.Workload, quiet history.Us
 
 // Each command sends its own queries to a real Prometheus.
 func TestATestDoesNotOverruleTheHistory(t *testing.T) {
-	tier.CI(t)
+	tier.Integration(t)
 	plane := controlplane.Start(t)
 	admin := plane.Config(controlplane.AdminToken)
 	admin.QPS = -1

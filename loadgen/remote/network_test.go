@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // network links this machine to the network namespaces of hosts. Without the right to make them, hosts share its loopback.
@@ -67,6 +69,7 @@ func (n network) place(t *testing.T, h hosts) {
 // slowDown lets 5 Mbit/s through to a host.
 func (n network) slowDown(t *testing.T, host string) {
 	t.Helper()
+	tier.Integration(t)
 	if n.namespaces == nil {
 		t.Skip("needs the right to make network namespaces")
 	}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/loadgen"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // The real ssh and sshd, over loopback: two hosts share a load.
@@ -42,6 +43,7 @@ func TestRealSSH(t *testing.T) {
 // startSSHD returns a folder that comes first in the PATH of every session. ssh reaches it by any name.
 func startSSHD(t *testing.T) string {
 	t.Helper()
+	tier.Integration(t)
 	sshd := "/usr/sbin/sshd"
 	if _, err := os.Stat(sshd); err != nil || os.Getuid() != 0 {
 		t.Skip("needs root and sshd (Debian: openssh-server)")

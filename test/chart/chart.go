@@ -21,7 +21,7 @@ func Render(t testing.TB, release string, values ...string) string {
 // RenderAt renders the chart in a folder.
 func RenderAt(t testing.TB, folder, release string, values ...string) string {
 	t.Helper()
-	tier.CI(t) // to compile Helm takes minutes
+	tier.Integration(t) // to compile Helm takes minutes
 	folder, err := filepath.Abs(folder)
 	if err != nil {
 		t.Fatal(err)

@@ -9,9 +9,10 @@ import (
 	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
-// NeedHelm puts the program helm into the PATH of a test. If the machine has none, CI and the second tier install it.
+// NeedHelm puts the program helm into the PATH of a test. If the machine has none, NeedHelm installs it.
 func NeedHelm(t *testing.T) {
 	t.Helper()
+	tier.Integration(t)
 	if _, err := exec.LookPath("helm"); err == nil {
 		return
 	}
@@ -21,7 +22,6 @@ func NeedHelm(t *testing.T) {
 	}
 	prefix := filepath.Join(cache, "plimsoll", "helm")
 	if _, err := os.Stat(filepath.Join(prefix, "bin", "helm")); err != nil {
-		tier.CI(t)
 		install := exec.CommandContext(t.Context(), "micromamba", "create", "-y", "-q", "-p", prefix, "-c", "conda-forge", "kubernetes-helm")
 		if _, err := exec.LookPath("micromamba"); err != nil { // compiling takes some minutes
 			install = exec.CommandContext(t.Context(), "go", "install", "helm.sh/helm/v3/cmd/helm@v3.19.0")

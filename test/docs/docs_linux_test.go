@@ -24,12 +24,13 @@ import (
 // programs are the words that a line to type begins with.
 var programs = regexp.MustCompile(`^(sudo |CGO_ENABLED=0 |\S*/)?(plimsoll|kubectl|make|brew|helm|docker|curl|tar|apt|apt-get|dpkg|cp|mkdir|cd|export|git|go|sed|systemd-run|gh|cosign)\b`)
 
-// left are the lines that do not run here. One that is in no text any more fails the test.
+// left are the lines that do not run here; only their flags are checked. TestCommandsOfTheREADME in test/e2e/kube runs
+// those of the README. A pattern that is in no text any more fails the test.
 var left = []struct {
 	line *regexp.Regexp
 	why  string
 }{
-	{regexp.MustCompile(`^make (test|release)`), "runs by itself"},
+	{regexp.MustCompile(`^make (test|integration|release)`), "runs by itself"},
 	{regexp.MustCompile(`^make cluster`), "starts or ends the clusters of this machine; make e2e-v2 does both"},
 	{regexp.MustCompile(`^make demo|^plimsoll demo`), "takes minutes; test/e2e and CI run it"},
 	{regexp.MustCompile(`\$release|^brew |^cosign `), "needs a published release; test/release installs its packages"},
@@ -249,12 +250,29 @@ var (
 // answered is the row of successful hits in what "plimsoll load" prints.
 var answered = regexp.MustCompile(`(?m)^ok +[1-9]`)
 
+// shellSyntax matches the place at which the arguments of a line's first command end.
+var shellSyntax = regexp.MustCompile(` (\||>|&&|#|\|\|) `)
+
+// checkFlags fails the test if a line that can't run here gives Plimsoll a command, a flag or a value that it refuses.
+func (r *reader) checkFlags(t *testing.T, line string) {
+	t.Helper()
+	arguments, isOurs := strings.CutPrefix(shellSyntax.Split(line, 2)[0], "plimsoll ")
+	if !isOurs {
+		return
+	}
+	command, flags, _ := strings.Cut(arguments, " ")
+	if code, printed := r.sh(t, "plimsoll "+command+" --help "+flags); code != 0 {
+		t.Errorf("%s\nexit code %d\n%s", line, code, printed)
+	}
+}
+
 // follow types a line as it stands, and returns what it printed. ran is false if it is left out.
 func (r *reader) follow(t *testing.T, line string) (printed string, ran bool) {
 	t.Helper()
 	for i, l := range left {
 		if l.line.MatchString(line) {
 			r.used[i] = true
+			r.checkFlags(t, line)
 			return "", false
 		}
 	}
@@ -321,10 +339,10 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// cluster is the test cluster if there is one, or one for each test in `make e2e`; else nil.
+// cluster returns the test cluster in `make e2e`, and nil in the earlier tiers.
 func cluster(t *testing.T) *kube.Cluster {
 	t.Helper()
-	if testing.Short() || os.Getenv("PLIMSOLL_CLUSTER")+os.Getenv("PLIMSOLL_KUBECONFIG") == "" && os.Getenv("PLIMSOLL_TIER") != "e2e" {
+	if !tier.RunsE2E() {
 		return nil
 	}
 	c := shared.Start(t)
@@ -395,6 +413,7 @@ func TestTutorial(t *testing.T) {
 }
 
 func TestEveryCommandRuns(t *testing.T) {
+	tier.Integration(t)
 	serve(t)
 	r := newReader(t, cluster(t))
 	pages, err := filepath.Glob("../../docs/*.md")

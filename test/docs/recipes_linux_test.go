@@ -13,9 +13,10 @@ import (
 
 	"github.com/plimsoll/plimsoll/test/support/built"
 	"github.com/plimsoll/plimsoll/test/support/forge"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
-var recipeFolder = flag.String("recipes", "", "follow the recipes and the cluster tutorial in this folder")
+var recipeFolder = flag.String("recipes", "../../.cache/recipes", "the folder in which the recipes are followed")
 
 // recipes has a function for each page whose outputs are recorded on a cluster. The function sets up what the page
 // assumes, and follows the page. why.md has none, because it goes on from the result of new-service.md.
@@ -39,9 +40,7 @@ func isRecipe(page string) bool {
 
 // TestRecipes types each command of the recipes as it stands, and writes the outputs into the pages.
 func TestRecipes(t *testing.T) {
-	if *recipeFolder == "" {
-		t.Skip("it takes over an hour: make recipes")
-	}
+	tier.Proof(t, "make recipes")
 	for _, name := range slices.Sorted(maps.Keys(recipes)) {
 		t.Run(name, func(t *testing.T) {
 			r := newReader(t, nil)
@@ -66,14 +65,9 @@ func TestFlagsOfRecipesExist(t *testing.T) {
 		found := 0
 		for _, b := range blocks(string(text)) {
 			for _, line := range b.commands {
-				arguments, isOurs := strings.CutPrefix(line, "plimsoll ")
-				if !isOurs {
-					continue
-				}
-				found++
-				command, flags, _ := strings.Cut(arguments, " ")
-				if code, printed := r.sh(t, "plimsoll "+command+" --help "+flags); code != 0 {
-					t.Errorf("%s: %s: exit code %d\n%s", page, line, code, printed)
+				if strings.HasPrefix(line, "plimsoll ") {
+					found++
+					r.checkFlags(t, line)
 				}
 			}
 		}

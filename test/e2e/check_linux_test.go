@@ -52,6 +52,7 @@ func (f folder) expect(t *testing.T, baseline string, code int, parts ...string)
 
 // One baseline, and checks of the same service, of one that needs more CPU, and of one that leaks.
 func TestCheckAgainstABaseline(t *testing.T) {
+	tier.Integration(t)
 	f, baseline := newBaseline(t)
 	file := filepath.Join(string(f), "scenarios.yaml")
 	good, err := os.ReadFile(file)
@@ -83,6 +84,7 @@ func TestCheckAgainstABaseline(t *testing.T) {
 // A service that prints its own secret and is killed with it in its last lines: the lines are in the report, the secret in no
 // output of the check.
 func TestCheckKeepsSecretsOfTheService(t *testing.T) {
+	tier.Integration(t)
 	t.Parallel() // nothing is measured
 	const planted = "planted-7f3a9c"
 	f := newFolder(t, "check.yaml")
@@ -127,6 +129,7 @@ func TestCheckKeepsSecretsOfTheService(t *testing.T) {
 
 // A generator that gets no CPU most of the time measures nothing, and says so.
 func TestCheckOfAStarvedGeneratorIsNotMeasured(t *testing.T) {
+	tier.Integration(t)
 	t.Parallel() // nothing is measured
 	f := newFolder(t, "check.yaml")
 	cmd := f.plimsoll(t.Context(), "reports", "check")

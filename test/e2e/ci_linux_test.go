@@ -422,6 +422,7 @@ func decode(t *testing.T, path string, into any) {
 
 // actionlint knows what GitHub accepts: keys, expressions, events, permissions.
 func TestActionlintAcceptsTheWorkflow(t *testing.T) {
+	tier.Integration(t)
 	r := newRepository(t, "github", `make "all the things"`, nil)
 	for _, from := range []string{"", ci.Repository + ".git", "tools/plimsoll.tar.gz"} {
 		if from != "" {
@@ -435,6 +436,7 @@ func TestActionlintAcceptsTheWorkflow(t *testing.T) {
 }
 
 func TestActionlintAcceptsTheWorkflowForACluster(t *testing.T) {
+	tier.Integration(t)
 	install := ci.Install{From: ci.Repository + ".git"}
 	release := ci.Release{Manifests: "k8s", File: "web.plimsoll.yaml", Container: "app", Image: "registry.test/web"}
 	workflow, _ := ci.ClusterStage("github", install, release)
@@ -489,6 +491,7 @@ func TestStageWithoutARelease(t *testing.T) {
 // The stage on both hosts, with a simulated service: the first pull request, before there is a baseline; the push that makes one;
 // an unchanged service; one that got worse; a bad file; limits that are too low.
 func TestStage(t *testing.T) {
+	tier.Integration(t)
 	text, err := os.ReadFile("../../cmd/plimsoll/testdata/simulated.yaml")
 	if err != nil {
 		t.Fatal(err)
@@ -533,6 +536,7 @@ func TestStage(t *testing.T) {
 // A service that is as it was, but never repeats exactly, stays green on both hosts. A real one takes minutes: see
 // TestStageOfARealService.
 func TestStageStaysGreen(t *testing.T) {
+	tier.Integration(t)
 	text, err := os.ReadFile("../../cmd/plimsoll/testdata/simulated.yaml")
 	if err != nil {
 		t.Fatal(err)

@@ -55,6 +55,7 @@ func TestDemoAsOrdinaryUser(t *testing.T) {
 
 // With a cgroup the demo's service is the program itself, under real limits: one trial of the example file.
 func TestExampleNeedsNoOtherProgram(t *testing.T) {
+	tier.Integration(t)
 	f := newFolder(t, "../../../scenarios.yaml")
 	if err := os.Remove(filepath.Join(string(f), "demoservice")); err != nil {
 		t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/test/chart"
 	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // podOf is the part of a Deployment, and of a patch of one, that has resources.
@@ -54,6 +55,7 @@ func withoutNull(resources map[string]map[string]any) map[string]map[string]any 
 // A chart rendered by Helm with the values of a search has what the patch of that search sets, a limit that goes is gone
 // although the chart has one of its own, and the other container is left alone.
 func TestHelmValues(t *testing.T) {
+	tier.Integration(t)
 	for name, tuning := range map[string]string{"both limits": "", "no CPU limit": "qos: no-cpu-limit, "} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()

@@ -8,10 +8,12 @@ import (
 
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // The command takes 60Mi in its last instant, and counts its runs in a file.
 func TestCommandThatEnds(t *testing.T) {
+	tier.Integration(t)
 	t.Parallel() // no duration matters
 	f := newFolder(t, "job.yaml")
 	if err := os.Symlink(built.Program(t, "test/kube/victim"), filepath.Join(string(f), "victim")); err != nil {

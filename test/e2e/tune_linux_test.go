@@ -3,7 +3,6 @@ package e2e
 import (
 	"bufio"
 	"bytes"
-	"errors"
 	"io"
 	"os"
 	"path/filepath"
@@ -40,6 +39,7 @@ func TestTuneChangesOneLimitPerTrial(t *testing.T) {
 
 // By default only the request falls. No trial has to fail for that, and a pile-up gives the lowest safe limit.
 func TestALimitAboveItsRequestStays(t *testing.T) {
+	tier.Integration(t)
 	f := newFolder(t, "two-containers.yaml")
 	f.replace(t, "resources: {", "resources: {requests: {memory: 256Mi}, ", "start: conservative", "start: ample",
 		"  memory_limit: lowest\n  pile_up: {stall: 0s}\n", "")
@@ -81,6 +81,7 @@ func expectKillOfWeb(t *testing.T, r report) {
 
 // The first interrupt ends the trial and still reports; a resume runs it again and loses nothing.
 func TestInterruptReportsAndResumes(t *testing.T) {
+	tier.Integration(t)
 	t.Parallel() // nothing is measured
 	f := newFolder(t, "two-containers.yaml")
 	cmd := f.plimsoll(t.Context(), "reports", "tune")
@@ -117,10 +118,17 @@ func TestInterruptReportsAndResumes(t *testing.T) {
 	}
 }
 
-// A second interrupt quits at once.
+// A second interrupt quits at once. The sidecar ignores SIGTERM for a minute, so the first interrupt can't end the run
+// before the second one comes.
 func TestSecondInterruptQuits(t *testing.T) {
+	tier.Integration(t)
 	t.Parallel() // nothing is measured
+	const (
+		sidecar  = `[sleep, "600"]`
+		stubborn = `[sh, -c, 'trap "" TERM; touch started; exec sleep 600']`
+	)
 	f := newFolder(t, "two-containers.yaml")
+	f.replace(t, sidecar, stubborn, "startup: 20s", "startup: 20s\n  stop_grace: 1m")
 	cmd := f.plimsoll(t.Context(), "reports", "tune")
 	pipe, err := cmd.StderrPipe()
 	if err != nil {
@@ -129,26 +137,44 @@ func TestSecondInterruptQuits(t *testing.T) {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	lines := bufio.NewScanner(pipe)
-	for lines.Scan() {
-		if strings.HasPrefix(lines.Text(), "tuning ") || strings.HasPrefix(lines.Text(), "stopping: ") {
+	interrupt := func() {
+		if err := cmd.Process.Signal(os.Interrupt); err != nil {
+			t.Fatal(err)
+		}
+	}
+	awaitFile(t, filepath.Join(string(f), "started"))
+	interrupt()
+	var said bytes.Buffer
+	for lines := bufio.NewScanner(io.TeeReader(pipe, &said)); lines.Scan(); {
+		if strings.HasPrefix(lines.Text(), "stopping: ") {
 			time.Sleep(60 * time.Millisecond) // two in one instant count as one
-			if err := cmd.Process.Signal(os.Interrupt); err != nil && !errors.Is(err, os.ErrProcessDone) {
-				t.Fatal(err)
-			}
+			interrupt()
 		}
 	}
 	_ = cmd.Wait() // its exit code is looked at below
-	if code := cmd.ProcessState.ExitCode(); code != 4 && code != 3 {
-		t.Errorf("exit code %d, want 4, or 3 where it had stopped before the second interrupt", code)
+	if code := cmd.ProcessState.ExitCode(); code != 4 || !strings.Contains(said.String(), "\nquit. ") {
+		t.Errorf("exit code %d, want 4 and the advice after a quit\n%s", code, said.String())
 	}
+	f.replace(t, stubborn, sidecar)
 	// The next start cleans up.
 	code, printed := finish(t, f.plimsoll(t.Context(), "reports", "tune", "--max-trials", "1"))
 	f.shortSearch(t, 1, code, printed)
 }
 
+// awaitFile returns when the file exists, and ends the test if that takes more than two minutes.
+func awaitFile(t *testing.T, path string) {
+	t.Helper()
+	for began := time.Now(); time.Since(began) < 2*time.Minute; time.Sleep(20 * time.Millisecond) {
+		if _, err := os.Stat(path); err == nil {
+			return
+		}
+	}
+	t.Fatalf("%s was not written", path)
+}
+
 // A full disk is an error that loses no trial: the log stays whole.
 func TestDiskFull(t *testing.T) {
+	tier.Integration(t)
 	f := newFolder(t, "two-containers.yaml")
 	disk := filepath.Join(string(f), "reports")
 	if err := os.Mkdir(disk, 0o755); err != nil {
@@ -194,6 +220,7 @@ func TestRuntimeAdviceIsTested(t *testing.T) {
 
 // One request in 30,000 needs 60Mi, and no load of these trials holds one.
 func TestARareRequestIsTested(t *testing.T) {
+	tier.Integration(t)
 	f := newFolder(t, "two-containers.yaml")
 	f.replace(t, "[./demoservice]", "[./demoservice, -memory-per-hit=60MiB, -cache=1MiB, -cpu-per-hit=100ms]", "start: conservative", "start: ample",
 		"[{name: work, path: /work}]", "[{name: usual, path: /healthz, weight: 30000}, {name: rare, path: /work}]")

@@ -11,9 +11,10 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
-var lanes = flag.Int("lanes", 0, "how many repositories TestStageJudgesVersions tests side by side; 0: it does not run")
+var lanes = flag.Int("lanes", 11, "how many repositories TestStageJudgesVersions tests side by side")
 
 // version replaces a constant of testdata/versions/main.go.
 type version struct{ name, from, to string }
@@ -26,9 +27,7 @@ var versions = slices.Concat(
 
 // TestStageJudgesVersions runs the generated pipeline with a generated scenario file. Each lane has its own repository and baseline.
 func TestStageJudgesVersions(t *testing.T) {
-	if *lanes == 0 {
-		t.Skip("it takes 25 minutes: make check-versions")
-	}
+	tier.Proof(t, "make check-versions")
 	newFolder(t, "check.yaml") // skips if no cgroup can be written
 	source, err := os.ReadFile(filepath.Join("testdata", "versions", "main.go"))
 	if err != nil {

@@ -19,6 +19,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // terminal is a real one, with a shell in it.
@@ -29,6 +30,7 @@ type terminal struct {
 
 func newTerminal(t testing.TB, width, height int) terminal {
 	t.Helper()
+	tier.Integration(t)
 	if _, err := exec.LookPath("tmux"); err != nil {
 		t.Skip("needs tmux: apt-get install tmux")
 	}

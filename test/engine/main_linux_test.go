@@ -3,6 +3,7 @@ package engine
 import (
 	"bytes"
 	"errors"
+	"flag"
 	"fmt"
 	"io"
 	"os"
@@ -19,6 +20,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // engineFolder is set beside an engine of engine.sh. The tests use no other.
@@ -26,7 +28,8 @@ var engineFolder = os.Getenv("PLIMSOLL_ENGINE")
 
 func TestMain(m *testing.M) {
 	const noEngine = 77
-	if engineFolder == "" {
+	flag.Parse()
+	if engineFolder == "" && tier.RunsIntegration() {
 		beside := exec.Command("./engine.sh", os.Args...)
 		beside.Stdout, beside.Stderr = os.Stdout, os.Stderr
 		if err := beside.Run(); beside.ProcessState == nil {
@@ -50,6 +53,7 @@ const nobody = 65534
 var setUp sync.Once
 
 func newLaptop(t *testing.T) laptop {
+	tier.Integration(t)
 	if engineFolder == "" {
 		t.Skip("a container engine for the tests needs root on Debian or Ubuntu")
 	}

@@ -61,7 +61,7 @@ const podTemplate = "spec: {initContainers: [{name: " + TemplateContainer + ", i
 
 func startPrometheus(t *testing.T) (url string) {
 	t.Helper()
-	tier.CI(t)
+	tier.Integration(t)
 	return "http://" + kube.StartPrometheus(t, "")
 }
 

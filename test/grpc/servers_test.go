@@ -98,9 +98,9 @@ func sendAll(t *testing.T, url string, own ...call) {
 }
 
 func TestPython(t *testing.T) {
+	tier.Integration(t)
 	packages := []string{"python3-grpcio", "python3-protobuf", "protobuf-compiler", "libprotobuf-dev"}
 	if exec.Command("dpkg", append([]string{"-s"}, packages...)...).Run() != nil {
-		tier.CI(t)
 		need := exec.Command("../need.sh", append([]string{"grpcio"}, packages...)...)
 		if out, err := need.CombinedOutput(); err != nil {
 			t.Skipf("%s", out)
@@ -113,6 +113,7 @@ func TestPython(t *testing.T) {
 }
 
 func TestNodeJS(t *testing.T) {
+	tier.Integration(t)
 	if _, err := exec.LookPath("npm"); err != nil {
 		t.Skip("npm is missing")
 	}
@@ -120,7 +121,6 @@ func TestNodeJS(t *testing.T) {
 	must(t, err)
 	folder := filepath.Join(cache, "plimsoll", "grpc-nodejs")
 	if _, err := os.Stat(filepath.Join(folder, "package-lock.json")); err != nil {
-		tier.CI(t)
 		if out, err := exec.Command("npm", "install", "--prefix", folder, "--ignore-scripts", "--no-audit", "--no-fund",
 			"@grpc/grpc-js@1.14.7", "@grpc/proto-loader@0.8.1", "@grpc/reflection@1.0.4").CombinedOutput(); err != nil {
 			t.Fatalf("%v\n%s", err, out)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/test/support/expect"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -28,6 +29,7 @@ const (
 )
 
 func TestKilledAnywhere(t *testing.T) {
+	tier.Integration(t)
 	if *seed == 0 {
 		*seed = rand.Uint64()
 	}

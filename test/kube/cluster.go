@@ -18,6 +18,8 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 type Cluster struct {
@@ -61,6 +63,7 @@ type Shared struct {
 // Start returns the cluster, or skips the test if none can run.
 func (s *Shared) Start(t *testing.T) *Cluster {
 	t.Helper()
+	tier.Integration(t)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.cluster == nil && s.lacking == "" && s.failed == nil {

@@ -28,6 +28,6 @@ func (c *Cluster) withKinds(t *testing.T, set string) string {
 	}
 	programs := build(t, set)
 	c.Kubectl(t, "apply", "--server-side", "--force-conflicts", "-f", programs)
-	c.Kubectl(t, "wait", "--for=condition=Established", "-f", programs)
+	c.AwaitEstablished(t, "-f", programs)
 	return programs
 }

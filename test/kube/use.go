@@ -53,6 +53,16 @@ func (c *Cluster) Kubectl(t *testing.T, args ...string) string {
 	return out
 }
 
+// AwaitEstablished returns when the API server serves the CRDs that the arguments of kubectl name. "kubectl wait" fails
+// at once on a CRD that is too new to have conditions, so the command is repeated.
+func (c *Cluster) AwaitEstablished(t *testing.T, crds ...string) {
+	t.Helper()
+	Await(t, fmt.Sprint("the CRDs ", crds), func(ctx context.Context) bool {
+		_, err := c.kubectlWith(ctx, "", append([]string{"wait", "--for=condition=Established"}, crds...)...)
+		return err == nil
+	})
+}
+
 // Environment lets a script use the cluster as its administrator: KUBECONFIG, and kubectl in PATH.
 func (c *Cluster) Environment() []string {
 	return append(os.Environ(), "KUBECONFIG="+c.Kubeconfig, "PATH="+filepath.Dir(c.kubectl)+":"+os.Getenv("PATH"))

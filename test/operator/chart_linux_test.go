@@ -11,7 +11,7 @@ import (
 )
 
 func TestChartKeepsTestsWithoutTheOperator(t *testing.T) {
-	tier.CI(t)
+	tier.Integration(t)
 	chart.NeedHelm(t)
 	w := &world{TB: t, admin: controlplane.Start(t).Kubeconfig(t, controlplane.AdminToken),
 		kubectl: controlplane.Built(t, "kubernetes", "kubectl")}
@@ -24,7 +24,7 @@ func TestChartKeepsTestsWithoutTheOperator(t *testing.T) {
 	}
 	const enabled = "upgrade --install plimsoll ../../deploy/chart --create-namespace --set namespaces={shop},operator.enabled="
 	helm(enabled + "true")
-	w.run("wait", "crd", "--all", "--for=condition=Established")
+	w.awaitKinds()
 	w.run("create", "-f", "../../examples/operator/loadtest.yaml", "-f", "../../examples/operator/run.yaml")
 	w.run("annotate", "crd", "--all", "helm.sh/resource-policy-") // as an earlier chart has installed them
 	for _, line := range []string{enabled + "false", "uninstall plimsoll", enabled + "true"} {

@@ -335,7 +335,7 @@ func gates(w *world) {
 func callers(w *world) {
 	w.run("apply", "--server-side", "-f", controlplane.Built(w, "crds", "rollout-crd.yaml"))
 	defer w.run("delete", "crd/rollouts.argoproj.io")
-	w.run("wait", "crd", "--all", "--for=condition=Established")
+	w.awaitKinds()
 	spec := api.TestSpec{Gate: api.Gate{TokenSHA256: fmt.Sprintf("%x", sha256.Sum256([]byte("right"))), NotMeasured: "pass"}}
 	for _, name := range []string{"cart", "cart-primary", "restored", "restored-primary"} {
 		w.declare(name, name, spec)

@@ -42,11 +42,13 @@ type world struct {
 }
 
 func newWorld(t testing.TB) *world {
-	tier.CI(t)
+	tier.Integration(t)
 	log.SetLogger(logr.Discard())
 	w := &world{TB: t, plane: controlplane.Start(t), program: built.Program(t, "cmd/plimsoll"), kubectl: controlplane.Built(t, "kubernetes", "kubectl")}
 	w.admin, w.limited = w.plane.Kubeconfig(t, controlplane.AdminToken), w.plane.Kubeconfig(t, controlplane.UserToken)
-	for _, line := range []string{"apply -f ../../deploy/operator.yaml", "wait crd --all --for=condition=Established", "create namespace " + namespace,
+	w.run("apply", "-f", "../../deploy/operator.yaml")
+	w.awaitKinds()
+	for _, line := range []string{"create namespace " + namespace,
 		"create serviceaccount " + api.Account, "create clusterrolebinding user --clusterrole=plimsoll-operator --user=user",
 		"create clusterrolebinding controllers --clusterrole=cluster-admin --user=controllers",
 		"create rolebinding run --clusterrole=plimsoll-run --user=pod"} {
@@ -88,6 +90,18 @@ func (w *world) run(args ...string) string {
 	out, err := w.try("", args...)
 	w.must(err)
 	return out
+}
+
+// awaitKinds returns when the API server serves every CRD. "kubectl wait" fails at once on a CRD that is too new to have
+// conditions, so the command is repeated.
+func (w *world) awaitKinds() {
+	w.Helper()
+	w.await(func() string {
+		if _, err := w.try("", "wait", "crd", "--all", "--for=condition=Established"); err != nil {
+			return err.Error()
+		}
+		return ""
+	})
 }
 
 // process is an operator with the role plimsoll-operator.

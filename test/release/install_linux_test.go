@@ -15,6 +15,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
+
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 const repository = "../.."
@@ -22,10 +24,8 @@ const repository = "../.."
 // artefact is the path of a file of the release for this machine's architecture. The test skips if it can't install one.
 func artefact(t *testing.T, ending string) string {
 	t.Helper()
+	tier.Proof(t, "make release-dry-run")
 	dist := os.Getenv("PLIMSOLL_DIST")
-	if dist == "" {
-		t.Skip("make release-dry-run builds the packages and tests them")
-	}
 	if os.Getuid() != 0 {
 		t.Skip("chroot needs root")
 	}

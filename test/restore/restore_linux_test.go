@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 var (
@@ -27,6 +28,7 @@ var (
 // TestRestore first has the harness find what is wrong with programs that play plimsoll badly, and then plays every
 // case, or a sample of them, with plimsoll itself.
 func TestRestore(t *testing.T) {
+	tier.Integration(t)
 	w := newWorld(t)
 	t.Run("harness", func(t *testing.T) { harnessFinds(t, w) })
 	t.Run("plimsoll", func(t *testing.T) { restored(t, w) })
@@ -52,7 +54,7 @@ func restored(t *testing.T, w *world) {
 	telling.Go(func() { c.progress(ctx, t) })
 	chance := rand.New(rand.NewPCG(*seed, 0))
 	series := c.measure(t)
-	if c.only == nil && !testing.Short() {
+	if c.only == nil && tier.RunsE2E() {
 		learned(t, w, c.program, callsOf(series))
 	}
 	if *all {

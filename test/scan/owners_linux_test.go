@@ -26,7 +26,7 @@ func (s site) mark(name, metadata string) {
 }
 
 func TestOwnersDecide(t *testing.T) {
-	tier.CI(t)
+	tier.Integration(t)
 	staging := usual("web")
 	staging.namespace = "staging"
 	all := []workload{usual("web"), staging, usual("skipped"), usual("least"), usual("owned"), usual("addon")}
@@ -51,7 +51,7 @@ func TestOwnersDecide(t *testing.T) {
 }
 
 func TestAScanKeepsWhatATestHasConfirmed(t *testing.T) {
-	tier.CI(t)
+	tier.Integration(t)
 	s := newSite(t, past.StartPrometheus(t), time.Minute, []workload{usual("web"), usual("lowered")})
 	const record = `{"format": 1, "settings": [
 		{"container": "app", "cpu_request_millicores": %d, "memory_limit_bytes": 1073741824}]}`

@@ -13,7 +13,7 @@ import (
 
 // TestLongWeeklyPipeline in test/e2e/kube has the rounds that need real Pods.
 func TestWeeklyPipeline(t *testing.T) {
-	tier.CI(t)
+	tier.Integration(t)
 	killed := usual("killed")
 	killed.killed = true
 	all := []workload{usual("web"), killed}

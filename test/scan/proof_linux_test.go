@@ -14,6 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/support/past"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -29,9 +30,8 @@ const rounds = 3
 const mostOfKRR = 0.95
 
 func workloadsOfTraces(t *testing.T, count int) ([]recorded, []workload) {
-	if *traces == "" {
-		t.Skip("it needs traces, and takes minutes: make whole-cluster")
-	}
+	tier.Proof(t, "make whole-cluster")
+	needTraces(t)
 	all := readTraces(t, *traces, count)
 	return all, lists.Map(all, func(w recorded) workload { return w.workload })
 }
@@ -130,5 +130,13 @@ func TestTenTimesTheWorkloads(t *testing.T) {
 			}
 			t.Logf("scan: %.1f s, %dMi; load of the machine: %s", median(times).Seconds(), median(peaks)/mib, machineLoad())
 		})
+	}
+}
+
+// needTraces ends a proof that was started without its traces.
+func needTraces(t *testing.T) {
+	t.Helper()
+	if *traces == "" {
+		t.Fatal("this proof needs recorded traces: name their folder with TRACES=FOLDER")
 	}
 }

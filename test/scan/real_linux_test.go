@@ -3,7 +3,6 @@ package scan
 import (
 	"context"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"net/http"
 	"os"
@@ -19,10 +18,9 @@ import (
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/built"
 	"github.com/plimsoll/plimsoll/test/support/past"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
-
-var onRealCluster = flag.Bool("real", false, "run TestRealHistory")
 
 const realWorkload = `---
 apiVersion: apps/v1
@@ -80,9 +78,7 @@ type realSite struct {
 // TestRealHistory records a quiet phase, a peak and a quiet phase, and repeats the series until they fill three days.
 // Then the HPAs live through the same phases with the values of scan.
 func TestRealHistory(t *testing.T) {
-	if !*onRealCluster {
-		t.Skip("it takes 45 minutes: make history")
-	}
+	tier.Proof(t, "make history")
 	var shared kube.Shared
 	t.Cleanup(shared.Close)
 	c := shared.Start(t)

@@ -61,7 +61,7 @@ func scalerOfWeb() *scaling.HorizontalPodAutoscaler {
 }
 
 func TestProductionGivesValues(t *testing.T) {
-	tier.CI(t)
+	tier.Integration(t)
 	s := newSite(t, past.StartPrometheus(t), time.Minute, shop())
 	scalers := s.clients.AutoscalingV2().HorizontalPodAutoscalers("shop")
 	_, err := scalers.Create(t.Context(), scalerOfWeb(), meta.CreateOptions{})

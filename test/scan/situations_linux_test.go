@@ -192,7 +192,7 @@ func requestsOf(p trial.Proposal) [3]int64 {
 }
 
 func TestUntidyHistories(t *testing.T) {
-	tier.CI(t)
+	tier.Integration(t)
 	// It allows a query so few samples that scan has to halve them.
 	s, all := newSite(t, past.StartPrometheus(t, "--query.max-samples=20000"), 0, nil), map[string]situation{}
 	for _, kind := range []map[string]situation{autoscaled(), uneven(), incomplete(), ofOthers()} {
@@ -226,7 +226,7 @@ func TestUntidyHistories(t *testing.T) {
 
 // Runs begin at any minute of a step, and a rate reads too low in a step that a run does not fill.
 func TestShortRunsGetEnoughCPU(t *testing.T) {
-	tier.CI(t)
+	tier.Integration(t)
 	s := newSite(t, past.StartPrometheus(t), 0, nil)
 	for length := 4 * time.Minute; length <= 32*time.Minute; length += 2 * time.Minute {
 		for ended := time.Hour; ended < 65*time.Minute; ended += time.Minute {

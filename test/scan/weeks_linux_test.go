@@ -8,6 +8,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // seenWeeks lie before each scan, and judgedWeeks follow the first.
@@ -114,9 +115,8 @@ func (o *outcome) addDay(peak, limit, limitAtStart scenarios.Bytes) {
 // TestEightWeeks scans, opens a pull request and merges it, week after week. It fails if a change does harm, if
 // KRR's formula is half as safe or better, or if a second run changes anything. It only reports rollouts and cost.
 func TestEightWeeks(t *testing.T) {
-	if *traces == "" {
-		t.Skip("it needs traces, and takes half an hour: make weeks")
-	}
+	tier.Proof(t, "make weeks")
+	needTraces(t)
 	all := readWeeks(t, *traces, seenWeeks+judgedWeeks)
 	if t.Logf("%d workloads", len(all)); len(all) < 150 {
 		t.Fatal("that is too few")

@@ -1,4 +1,4 @@
-// The tools of `make test`, in a module of their own, so that go.mod holds only what Plimsoll itself needs.
+// The tools of `make test` and `make lint`, in a module of their own, so that go.mod holds only what Plimsoll itself needs.
 module github.com/plimsoll/plimsoll/test/tools
 
 go 1.26.0

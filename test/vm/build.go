@@ -94,7 +94,7 @@ func addTests(ctx context.Context, tree, folder string, arguments []string) ([]j
 			Name:    fmt.Sprintf("%s/as-%d", folder, user),
 			Command: append([]string{program, "-test.v", "-test.timeout", (jobTimeout - 10*time.Second).String()}, arguments...),
 			Dir:     home,
-			Env:     []string{"PLIMSOLL_BIN=/bin/plimsoll", "PLIMSOLL_DEMO_BIN=/bin/demoservice"},
+			Env:     []string{"PLIMSOLL_BIN=/bin/plimsoll", "PLIMSOLL_DEMO_BIN=/bin/demoservice", "PLIMSOLL_TIER=e2e"},
 			User:    user,
 			Timeout: jobTimeout,
 		})

@@ -15,6 +15,7 @@ import (
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/loadgen/wire"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 func must(t *testing.T, err error) {
@@ -26,6 +27,7 @@ func must(t *testing.T, err error) {
 
 func need(t *testing.T, program string) {
 	t.Helper()
+	tier.Integration(t)
 	if _, err := exec.LookPath(program); err != nil {
 		t.Skipf("%s is missing: test/workers/install.sh", program)
 	}

@@ -14,7 +14,6 @@ import (
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/support/forge"
-	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -104,7 +103,6 @@ func TestDryRunPrintsWhatAnEditWrites(t *testing.T) {
 }
 
 func TestPullRequest(t *testing.T) {
-	tier.Slow(t)
 	const branch = "plimsoll/shop/deployment-web"
 	for _, kind := range []forge.Kind{forge.GitHub, forge.GitLab} {
 		t.Run(string(kind), func(t *testing.T) {

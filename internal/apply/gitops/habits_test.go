@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/test/support/forge"
-	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -101,7 +100,6 @@ func TestWhatIsOrdinaryInAClusterFailsNoScan(t *testing.T) {
 }
 
 func TestUpdateBranchIsNoWorkOfOthers(t *testing.T) {
-	tier.Slow(t)
 	for _, update := range []string{"merge -q --no-edit main", "rebase -q main"} {
 		t.Run(update, func(t *testing.T) {
 			c := cloneOfThree(t)
@@ -129,7 +127,6 @@ func TestUpdateBranchIsNoWorkOfOthers(t *testing.T) {
 }
 
 func TestAnOutdatedPullRequestIsClosed(t *testing.T) {
-	tier.Slow(t)
 	c := cloneOfThree(t)
 	host := c.on(forge.GitHub)
 	c.week("Opened", proposalOf("api", 200))
@@ -146,7 +143,6 @@ func TestAnOutdatedPullRequestIsClosed(t *testing.T) {
 }
 
 func TestClosingDeclinesNoRaiseOfMemory(t *testing.T) {
-	tier.Slow(t)
 	c := cloneOfThree(t)
 	host := c.on(forge.GitHub)
 	raise := killed(proposalOf("mail", 2000))

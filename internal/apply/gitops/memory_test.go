@@ -7,7 +7,6 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/apply"
 	"github.com/plimsoll/plimsoll/test/support/forge"
-	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -157,7 +156,6 @@ func TestARevertOfLastWeeksChangeIsKept(t *testing.T) {
 }
 
 func TestTheWeeksOfAPullRequest(t *testing.T) {
-	tier.Slow(t)
 	for _, kind := range []forge.Kind{forge.GitHub, forge.GitLab} {
 		t.Run(string(kind), func(t *testing.T) {
 			c := cloneOfThree(t)

@@ -20,7 +20,7 @@ import (
 
 // servePrometheus starts a real one that holds these metrics.
 func servePrometheus(t *testing.T, metrics string) prometheus.Config {
-	tier.Slow(t)
+	tier.Integration(t)
 	for _, program := range []string{"prometheus", "promtool"} {
 		if _, err := exec.LookPath(program); err != nil {
 			t.Skipf("there is no %s: apt-get install prometheus", program)
@@ -59,7 +59,6 @@ func servePrometheus(t *testing.T, metrics string) prometheus.Config {
 
 // The real Prometheus holds eight days of a counter that begins again once, and has a gap of two hours.
 func TestWithPrometheus(t *testing.T) {
-	tier.CI(t)
 	const minutes, reset, gap = 8 * 24 * 60, 3000, 5000
 	end := time.Now().Add(-4 * time.Hour).Truncate(time.Hour)
 	rateAt := func(minute float64) float64 { return 500 + 300*math.Sin(minute/50) + 100*math.Sin(minute/7) }

@@ -81,7 +81,7 @@ type tab struct {
 
 func browser(t *testing.T) context.Context {
 	t.Helper()
-	tier.Slow(t)
+	tier.Integration(t)
 	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
 		path, err := exec.LookPath(name)
 		if err != nil {

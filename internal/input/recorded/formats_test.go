@@ -12,8 +12,6 @@ import (
 	"testing"
 	"time"
 	"unicode/utf16"
-
-	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 var start = time.Date(2026, 3, 2, 10, 0, 0, 0, time.UTC)
@@ -122,7 +120,6 @@ var logFormats = []logFormat{
 
 // Known traffic, written in each format, is found again: its mix within 1 point, and its peak within 10%.
 func TestEveryFormatGivesItsTraffic(t *testing.T) {
-	tier.Slow(t)
 	for seed, format := range logFormats {
 		t.Run(format.name, func(t *testing.T) {
 			random := rand.New(rand.NewPCG(uint64(seed), 0))

@@ -8,8 +8,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // generated is a file that is never in memory: head, then what piece returns until size bytes are reached, then tail.
@@ -61,7 +59,6 @@ func tooMuch() map[string]io.Reader {
 }
 
 func TestTooMuchIsRefusedInLittleMemory(t *testing.T) {
-	tier.Slow(t)
 	for says, file := range tooMuch() {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)

@@ -249,7 +249,7 @@ func FuzzRead(f *testing.F) {
 		// curl and OpenAPI can name files, and the fuzzer has no business with those of the machine.
 		if curlStart.Match(in) && bytes.ContainsAny(in, "@<T") || bytes.Contains(in, []byte("upload-file")) ||
 			bytes.Count(in, []byte("$ref")) != bytes.Count(in, []byte(`$ref: "#`)) {
-			t.Skip()
+			t.Skip("the input may name a file")
 		}
 		if r, err := tryInit(t, Options{Writes: true}, string(in)); err == nil && r.URL != "" {
 			if err := scenarios.CheckURL(r.URL); err != nil {

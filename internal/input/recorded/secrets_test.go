@@ -112,7 +112,7 @@ func FuzzSecrets(f *testing.F) {
 	f.Add("<\"{%", "\r\n--")
 	f.Fuzz(func(t *testing.T, other, password string) {
 		if !utf8.ValidString(other+password) || strings.Contains(other+password, "b1") {
-			t.Skip()
+			t.Skip("the input is no text, or it holds the boundary")
 		}
 		password = madeUp + password
 		inXML := func(text string) string {

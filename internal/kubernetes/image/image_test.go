@@ -21,8 +21,6 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
-
-	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // build returns a small real program with the import path module. It is static and for this machine's Linux, unless env says more.
@@ -153,7 +151,6 @@ func TestArchive(t *testing.T) {
 }
 
 func TestRefusedPrograms(t *testing.T) {
-	tier.Slow(t)
 	good := build(t, mainPackage)
 	for want, paths := range map[string][]string{
 		"linked dynamically":                   {build(t, mainPackage, "GOFLAGS=-buildmode=pie").Path},

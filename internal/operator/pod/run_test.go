@@ -24,7 +24,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/local"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/support/built"
-	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // realRun is a real session of a Pod. Only the API server is a stand-in.
@@ -93,7 +92,6 @@ func (c realRun) expect(t *testing.T, phase api.Phase, words string) api.Result 
 }
 
 func TestGateFailsAVersionThatDoesNotWork(t *testing.T) {
-	tier.Slow(t)
 	w, err := local.New(scenarios.File{}, local.Options{})
 	if errors.Is(err, local.ErrNoCgroup) {
 		t.Skip(err)

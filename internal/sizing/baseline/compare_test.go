@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -156,7 +155,6 @@ func TestCompareFindsASlowerP99(t *testing.T) {
 // Figures of 4+4 trials with normal noise, the percentiles more noisy than is assumed or less: an unchanged service is called
 // worse in at most 1% of the comparisons, over all figures together; p99 that is 18% worse is found where it repeats to 1–2%.
 func TestCompareRates(t *testing.T) {
-	tier.Slow(t)
 	const runs = 1000
 	for _, c := range []struct {
 		noise, found float64 // σ of both percentiles; the least share in which 18% is found

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -43,7 +42,6 @@ func (n *noisy) judge(rate float64, step trial.Step, _ int) trial.Verdict {
 
 // A change of the search shows here what it brings.
 func TestCapacityOfNoisyServices(t *testing.T) {
-	tier.Slow(t)
 	for _, kind := range []noisy{{}, {spread: 0.05}, {spread: 0.05, chance: 0.03}, {spread: 0.05, chance: 0.03, leftover: 0.2},
 		{spread: 0.1, chance: 0.05, leftover: 0.2}} {
 		const services = 2000

@@ -11,7 +11,6 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -84,7 +83,6 @@ func above(all []float64, bound float64) int {
 
 // TestFleet prints the figures of docs/internals/envelope.md with -services 1000 -v. A service without an answer counts as not held.
 func TestFleet(t *testing.T) {
-	tier.Slow(t)
 	byKind := make([]outcomes, len(kinds)+1)
 	for i := range *fleetSize {
 		r := rand.New(rand.NewPCG(*fleetSeed, uint64(i)))

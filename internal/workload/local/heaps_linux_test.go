@@ -10,6 +10,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -37,6 +38,7 @@ func heapOf(t *testing.T, l *Local) trial.Heap {
 }
 
 func TestAJVMStartsWithAFullHeap(t *testing.T) {
+	tier.Integration(t)
 	if _, err := exec.LookPath("javac"); err != nil {
 		t.Skip("needs java and javac")
 	}

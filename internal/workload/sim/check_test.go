@@ -7,7 +7,6 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
@@ -48,7 +47,6 @@ func checkOf(t *testing.T, s Service, goal trial.Goal, earlier []trial.Trial, se
 // The rates of a fleet of services with noises of 2–15% in latency, 0–3% in memory and 0.5–4% in CPU: how often an
 // unchanged service fails, and how often one that takes 30% more CPU per hit, or 25% more memory, does.
 func TestCheckRates(t *testing.T) {
-	tier.Slow(t)
 	const services = 500
 	random := rand.New(rand.NewPCG(11, 13))
 	alarms, unmeasured, cpu, memory, trials := 0, 0, 0, 0, 0

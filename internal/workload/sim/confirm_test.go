@@ -11,6 +11,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/tuner"
 )
@@ -18,7 +19,7 @@ import (
 // A result with exit code 0 meets its SLOs in every scenario and at the load at which its HPA acts, and brings no error of the rules.
 func TestConfirmedIsTrue(t *testing.T) {
 	searches, confirmed, changed := uint64(2000), 0, 0
-	if testing.Short() {
+	if !tier.RunsE2E() {
 		searches = 100
 	}
 	for seed := range searches {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/trial/metric"
 	"github.com/plimsoll/plimsoll/tuner"
@@ -54,7 +53,6 @@ func TestASoakGoesOnBeforeItsBaselineIsMeasured(t *testing.T) {
 }
 
 func TestNoDoubledP99IsPlainlyGreen(t *testing.T) {
-	tier.Slow(t)
 	random, blind := rand.New(rand.NewPCG(3, 5)), 0
 	for i := range uint64(200) {
 		s, goal := checkedService(random)

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/tuner"
 )
@@ -193,7 +192,6 @@ func TestALittleMoreForAStallNeedsNoSecondSoak(t *testing.T) {
 
 // Whatever today's values and the budget are, a search ends, and takes no risk that saves nothing.
 func TestRandomSearchesTakeNoNeedlessRisk(t *testing.T) {
-	tier.Slow(t)
 	kept := 0
 	for seed := range uint64(200) {
 		r := rand.New(rand.NewPCG(seed, 2))

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/trial/metric"
 	"github.com/plimsoll/plimsoll/tuner"
@@ -79,7 +78,6 @@ func (n systemdNode) RunTrial(ctx context.Context, step trial.Step) (trial.Obser
 // In a cluster every trial runs with the limits that it names, and the result has values that people write, whatever the bounds,
 // a LimitRange and an earlier result are.
 func TestSearchesInAClusterKeepToSteps(t *testing.T) {
-	tier.Slow(t)
 	inSteps := func(seed uint64, what string, settings trial.Settings) {
 		for _, c := range settings {
 			if c.CPULimit%10 != 0 || c.CPURequest%10 != 0 || c.MemoryLimit%scenarios.MiB != 0 || c.MemoryRequest%scenarios.MiB != 0 {

@@ -17,6 +17,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
 	"github.com/plimsoll/plimsoll/loadgen"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // as is the place seen by a user who has the ClusterRoles of those modes in it, from deploy/rbac.yaml, and nothing else.
@@ -35,6 +36,7 @@ func (p place) as(t *testing.T, modes ...preflight.Mode) place {
 
 // A load runs with what plimsoll-load grants.
 func TestLoadJobWithLeastPrivilege(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	admin := newPlace(t, nil)
 	plan := planFor(admin.deployDemo(t, "1"), 20, 2*time.Second)
@@ -51,6 +53,7 @@ func TestLoadJobWithLeastPrivilege(t *testing.T) {
 
 // Preflight says what is granted and what is not, and the rule it names, granted, makes the difference.
 func TestPreflightSaysWhatIsMissing(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	admin := newPlace(t, nil)
 	question := preflight.Question{
@@ -82,6 +85,7 @@ func TestPreflightSaysWhatIsMissing(t *testing.T) {
 
 // With the roles of both modes the run is ready.
 func TestPreflightIsReady(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	p := newPlace(t, nil).as(t, preflight.Read, preflight.Tune, preflight.Load, preflight.Reader)
 	report, err := preflight.Run(t.Context(), p.Client, preflight.Question{
@@ -148,6 +152,7 @@ func (p place) breaking(t *testing.T, after time.Duration) (place, func() int) {
 
 // Connections that break all the time cost no row and repeat none.
 func TestLoadLogIsFollowedOverBrokenConnections(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	p := newPlace(t, nil)
 	plan := planFor(p.deployDemo(t, "1"), 20, 8*time.Second)
@@ -175,6 +180,7 @@ func TestLoadLogIsFollowedOverBrokenConnections(t *testing.T) {
 
 // The program says the same as the package.
 func TestPreflightCommand(t *testing.T) {
+	tier.E2E(t)
 	p := newPlace(t, nil)
 	out, err := exec.CommandContext(t.Context(), p.program, "preflight", "--kubeconfig", p.cluster.Kubeconfig, "-n", p.Namespace).CombinedOutput()
 	if err != nil || !strings.Contains(string(out), "MISSING FROM THE RESULT") {

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 const onDeployments = `
@@ -39,6 +40,7 @@ func (s site) removePolicyAtEnd(t *testing.T) {
 }
 
 func TestPoliciesOnDeployments(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	const replicated = "object.spec.replicas > 1"
 	for _, c := range []struct{ name, rule string }{

@@ -12,6 +12,7 @@ import (
 
 // A GOMEMLIMIT that fits the new limit is advised after a Pod of the copy has run with it.
 func TestRuntimeAdviceIsTestedOnTheCopy(t *testing.T) {
+	tier.E2E(t)
 	s := newSite(t, "deploy/web", strings.Replace(workloadOf("Deployment", ""), "name: app,", "name: app, env: [{name: GOMEMLIMIT, value: 2GiB}],", 1)+withService)
 	args := s.swiftly(t)
 	s.write(t, file{Trials: 10, Rate: 60, Start: "ample", For: 5 * time.Second, SLOs: "[p90 < 4s]", Time: 10 * time.Minute,

@@ -6,9 +6,11 @@ import (
 
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 func TestTuneHonoursTheOwners(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := oracleService(t, "pushgateway", "/-/ready")
 	tune := s.tuneCopy(t, "/orders", "/-/healthy", "64Mi", "1Gi")
@@ -23,6 +25,7 @@ func TestTuneHonoursTheOwners(t *testing.T) {
 }
 
 func TestApplyHonoursTheOwners(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
 	s.found(t, 90, func(*reports.Run) {})

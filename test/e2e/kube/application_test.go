@@ -105,6 +105,7 @@ func TestApplicationFromKillToApply(t *testing.T) {
 }
 
 func TestApplicationRefusals(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newApplication(t, caller("cart", ""))
 	address := s.Kubectl(t, "-n", s.ns, "get", "service", "cart", "-o", "jsonpath={.spec.clusterIP}")

@@ -25,6 +25,7 @@ import (
 
 // plimsoll apply puts a confirmed result on the workload, and says why it does not.
 func TestApplyCommand(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
 	before := s.snapshot(t)
@@ -80,6 +81,7 @@ func (s site) apply(t *testing.T, code int, says string, flags ...string) {
 
 // With a memory limit at which no Pod starts, the workload gets its own back, and works again.
 func TestApplyIsUndone(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	for object, kind := range map[string]string{"deploy/web": "Deployment", "sts/web": "StatefulSet"} {
 		t.Run(kind, func(t *testing.T) {
@@ -141,6 +143,7 @@ func TestARefusedApplyLeavesTheHPAAsItWas(t *testing.T) {
 // The three commands of the guide, with a shorter load: what was found on a copy ends on the workload.
 // The memory request falls, and the limit above it stays.
 func TestTunedOnCopyThenApplied(t *testing.T) {
+	tier.Integration(t)
 	memory := strings.NewReplacer("{cpu: 100m}", "{cpu: 100m, memory: 128Mi}", "memory: 128Mi", "memory: 256Mi")
 	s := newSite(t, "deploy/web", memory.Replace(workloadOf("Deployment", ""))+withService)
 	s.loadPlimsoll(t)

@@ -15,10 +15,12 @@ import (
 
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // The real Argo CD deploys the workload from Git, with self-heal and pruning. It is not parallel, because TestGitOps has the same CRD.
 func TestArgoCD(t *testing.T) {
+	tier.E2E(t)
 	s := newUnreadySite(t, "deploy/web", "{apiVersion: v1, kind: ConfigMap, metadata: {name: shop}}")
 	argo := s.startArgoCD(t)
 	s.writeAll(t, map[string]string{"deploy/web.yaml": shopService("web", "shop", " {requests: {cpu: 10m, memory: 128Mi}, limits: {cpu: 500m, memory: 128Mi}}")})
@@ -115,7 +117,7 @@ func (s site) startArgoCD(t *testing.T) (namespace string) {
 	namespace = s.Namespace(t, nil)
 	s.Apply(t, namespace, crd("argoproj.io", "v1alpha1", "Application", "applications")+crd("argoproj.io", "v1alpha1", "AppProject", "appprojects"))
 	t.Cleanup(func() { s.Kubectl(t, "delete", "crd", "applications.argoproj.io", "appprojects.argoproj.io") })
-	s.Kubectl(t, "wait", "--for=condition=Established", "crd", "applications.argoproj.io", "appprojects.argoproj.io")
+	s.AwaitEstablished(t, "crd", "applications.argoproj.io", "appprojects.argoproj.io")
 	s.Apply(t, namespace, `
 {apiVersion: v1, kind: ConfigMap, metadata: {name: argocd-cm, labels: {app.kubernetes.io/part-of: argocd}}}
 ---

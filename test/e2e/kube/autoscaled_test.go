@@ -77,6 +77,7 @@ func TestTheHPAFollowsADoubledLoadAfterApply(t *testing.T) {
 }
 
 func TestLiveDoesNotScaleDownUnasked(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+withService)
 	s.write(t, file{Trials: 1})

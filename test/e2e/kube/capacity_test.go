@@ -7,10 +7,12 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // The capacity of a Deployment is that of a copy, and the API server takes the autoscalers that are written for it.
 func TestCapacity(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	for _, source := range []string{"sidecar", "reader"} {
 		t.Run(source, func(t *testing.T) { capacityFrom(t, source) })

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // eater is killed by the kernel as it starts, and then again.
@@ -27,6 +28,7 @@ spec:
 
 // The cluster the other tests rely on kills for memory and says so.
 func TestKubeletReportsOOMKill(t *testing.T) {
+	tier.E2E(t)
 	c := shared.Start(t)
 	c.Victim(t)
 	ns := c.Namespace(t, nil)
@@ -64,6 +66,7 @@ spec:
 
 // A real HPA scales on hits per second.
 func TestHPAScalesOnHitsPerSecond(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	c := shared.Start(t)
 	c.Needs(t, "custom.metrics.k8s.io")
@@ -102,6 +105,7 @@ spec:
 // The played controllers do what the real ones do where a tuning run looks: a new template's Pods replace the old ones, and
 // the pause annotation takes the HPA away and its end brings it back.
 func TestPlayedControllersKeepTheirPart(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	c := shared.Start(t)
 	c.Victim(t)

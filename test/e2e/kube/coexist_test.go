@@ -21,6 +21,7 @@ import (
 	workload "github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/sim"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/tuner"
 )
@@ -205,6 +206,7 @@ func withoutReplicas(all []any) []any {
 // while the HPA that the trials suggest, on hits per second by the custom-metrics adapter, follows the load. Everything is put
 // back both times, by a user with the least rights.
 func TestCoexistence(t *testing.T) {
+	tier.E2E(t)
 	s, user, derived := beside(t, besideThese)
 	before := s.snapshot(t)
 
@@ -264,6 +266,7 @@ func (s site) forget(t *testing.T, path string) {
 
 // Killed while the suggested autoscalers are in force, it leaves them changed; `plimsoll restore` undoes that.
 func TestKilledCoexistenceIsRestored(t *testing.T) {
+	tier.E2E(t)
 	s, user, _ := beside(t, besideThese)
 	before := s.snapshot(t)
 	s.killOnce(t, "the suggested HPA and VPA, and derived Pods", func() bool {
@@ -279,6 +282,7 @@ func TestKilledCoexistenceIsRestored(t *testing.T) {
 
 // Where there is no VPA, one is made in Off mode for the comparison and deleted; by restore where the run was killed.
 func TestCompatWithVPA(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel() // nothing is measured
 	s, user, derived := beside(t, "")
 	before := s.snapshot(t)

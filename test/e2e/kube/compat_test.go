@@ -17,6 +17,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // web is a Deployment of the victim with these requests and limits.
@@ -136,6 +137,7 @@ func (j judged) get(t *testing.T, object, path string) string {
 // An HPA and a VPA on one resource are found with the right bounds, a quota that is too small with the replicas that fit;
 // once the patches are applied nothing of it is left. All with a role that reads one namespace.
 func TestCompatFindsAndMends(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	j := newJudged(t)
 	j.Apply(t, j.namespace, web(1, "{requests: {cpu: 100m, memory: 32Mi}, limits: {cpu: 200m, memory: 64Mi}}")+fmt.Sprintf(scaledOnCPU, 2, 10, 50)+freeVPA+`---
@@ -194,6 +196,7 @@ func hit(ctx context.Context, address string, callers int) *sync.WaitGroup {
 
 // A Guaranteed Deployment at a target of 95% never scales, however loaded it is; at the target of the patch it does.
 func TestCompatDeadHPA(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel() // a Pod that is saturated stays so beside others
 	j := newJudged(t)
 	j.Apply(t, j.namespace, web(1, "{limits: {cpu: 200m, memory: 64Mi}}")+fmt.Sprintf(scaledOnCPU, 1, 3, 95))

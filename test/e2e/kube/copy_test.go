@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // withService makes the workload serve live traffic.
@@ -21,6 +22,7 @@ func (s site) onCopy(t *testing.T, args ...string) (code int, printed string) {
 
 // Every kind of workload is tested on a copy, which fits beside it although a second one like it would not; nothing is left of it.
 func TestCopies(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	for _, c := range []struct {
 		name, object, manifests string
@@ -55,6 +57,7 @@ func TestCopies(t *testing.T) {
 
 // What is refused is refused before anything is created, with the reason.
 func TestRefusedOnCopy(t *testing.T) {
+	tier.Integration(t)
 	t.Parallel()
 	for _, c := range []struct{ name, manifests, says string }{
 		{"a consumer", workloadOf("Deployment", ""), "--allow consumer"},
@@ -79,6 +82,7 @@ func TestRefusedOnCopy(t *testing.T) {
 
 // A named object needs no file: one is written, and used the next time. Nothing but a plan is wanted here.
 func TestFileIsWrittenOnce(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+withService)
 	path := filepath.Join(s.dir, "web.plimsoll.yaml")

@@ -7,10 +7,12 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // A run whose machine sleeps loses its copy, and its load in another namespace, as a killed one does. When it wakes up, it says so.
 func TestSleepingRun(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel() // nothing is measured
 	s := newSite(t, "deploy/web", small()+withService).asEditor(t)
 	loads := s

@@ -11,14 +11,13 @@ import (
 	"github.com/plimsoll/plimsoll/internal/sizing/envelope"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // A hit uses 5 ms of CPU on any machine, so one Pod of 100m can't carry the peak.
 func TestLongEnvelope(t *testing.T) {
-	if !*longRuns {
-		t.Skip("takes 25 minutes: make e2e-long")
-	}
+	tier.Proof(t, "make e2e-long")
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+withService)
 	s.write(t, file{Trials: 1, Replicas: 2, Hit: "/?burn=5ms", Rate: 20, SLOs: "[p90 < 2s]"})
 	s.loadPlimsoll(t)
@@ -58,6 +57,7 @@ func (s site) shape(t *testing.T) string {
 }
 
 func TestApplySetsTheReplicasOfAnEnvelope(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
 	replicas := func(n int) func(*reports.Run) {

@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // evict does what a drain does, to one running Pod with these labels.
@@ -39,6 +40,7 @@ func (s site) runningPod(ctx context.Context, selector string) (corev1.Pod, bool
 
 // With --live too, an eviction does not use up the only trial.
 func TestEvictedPod(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
 	before := s.snapshot(t)
@@ -54,6 +56,7 @@ func TestEvictedPod(t *testing.T) {
 
 // One search, with the role edit, ends confirmed although five things go wrong under load.
 func TestADayOfEvictions(t *testing.T) {
+	tier.E2E(t)
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "-ready-after=5s")+withService).asEditor(t)
 	s.loadPlimsoll(t)
 	s.write(t, file{Trials: 10, Rate: 30, Start: "ample", For: 15 * time.Second, SLOs: "[p90 < 4s, errors < 1%]", Startup: time.Minute, Time: 20 * time.Minute,

@@ -39,6 +39,7 @@ func killsWholeContainer() bool {
 
 // Whatever of a Pod runs out of memory is named, and fails the trial.
 func TestOutOfMemory(t *testing.T) {
+	tier.Integration(t)
 	t.Parallel()
 	// A kubelet may sample only every 20 s.
 	child, children := trial.OOMChild, file{Hit: "/child?mib=160", Rate: 1, For: 40 * time.Second}
@@ -92,6 +93,7 @@ func brief(r saved) string {
 
 // A workload that is not Ready is refused, with the reason of its Pods, and nothing is changed.
 func TestNeverReady(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	const image = "localhost/nothing:1"
 	for _, c := range []struct{ name, manifests, says string }{
@@ -187,6 +189,7 @@ func (s site) during(t *testing.T, load time.Duration, something func(corev1.Pod
 
 // An API server that goes away in the middle of a trial and comes back costs the trial, at most.
 func TestAPIServerAway(t *testing.T) {
+	tier.E2E(t)
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+autoscalers)
 	before := s.snapshot(t)
 	code, printed := s.during(t, 10*time.Second, func(corev1.Pod) {
@@ -204,6 +207,7 @@ func TestAPIServerAway(t *testing.T) {
 
 // With the metrics API alone, which has to be asked for, nothing passes. What is missing is said in the plan and in the result.
 func TestNoCounters(t *testing.T) {
+	tier.E2E(t)
 	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
 	s.write(t, file{Trials: 1, Start: "current"})
 	s.Stop(t, "metrics-server")
@@ -226,6 +230,7 @@ func TestNoCounters(t *testing.T) {
 
 // What makes a run impossible stops it before anything is touched, with what would fix it.
 func TestPreflightStopsARun(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
 	s.write(t, file{Trials: 1})

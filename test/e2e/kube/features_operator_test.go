@@ -12,6 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/test/features"
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // featureTest takes the workload and the mode.
@@ -75,6 +76,7 @@ func (s site) tryInOperator(t *testing.T, f features.Feature) features.Outcome {
 }
 
 func TestFeaturesOfTheOperator(t *testing.T) {
+	tier.E2E(t)
 	installPermissiveOperator(t)
 	features.Try(t, features.Operator, func(t *testing.T, f features.Feature) features.Outcome {
 		s, files := newPickySite(t, f, features.Operator)

@@ -11,6 +11,7 @@ import (
 	"github.com/plimsoll/plimsoll/test/features"
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 const (
@@ -141,6 +142,7 @@ func (s site) tryFeature(t *testing.T, f features.Feature, flags ...string) feat
 }
 
 func TestFeaturesOnACopy(t *testing.T) {
+	tier.Integration(t)
 	features.Try(t, features.Copy, func(t *testing.T, f features.Feature) features.Outcome {
 		s, _ := newPickySite(t, f, features.Copy)
 		return s.tryFeature(t, f)
@@ -149,6 +151,7 @@ func TestFeaturesOnACopy(t *testing.T) {
 
 // The spike and the upload are too short for the reader, so they also show that a trial is repeated for longer.
 func TestFeaturesLive(t *testing.T) {
+	tier.E2E(t)
 	features.Try(t, features.Live, func(t *testing.T, f features.Feature) features.Outcome {
 		s, _ := newPickySite(t, f, features.Live)
 		makeRoles(t, s.Clients, s.ns)

@@ -4,6 +4,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 const canaryOfWeb = `---
@@ -26,9 +28,7 @@ spec:
 // TestLongCanary sizes a workload from the copy that the real Flagger has made of it. Flagger then promotes the new
 // values, and verify judges them by the Pods of that copy. The history before the scan is made up.
 func TestLongCanary(t *testing.T) {
-	if !*longRuns {
-		t.Skip("takes 3 minutes: make e2e-long")
-	}
+	tier.Proof(t, "make e2e-long")
 	const generous = " {requests: {cpu: 350m, memory: 64Mi}, limits: {memory: 128Mi}}"
 	web, _, _ := strings.Cut(shopService("web", "shop", generous), "---") // Flagger makes the Services
 	m := team{site: newUnreadySite(t, "deploy/web", web), t: t}

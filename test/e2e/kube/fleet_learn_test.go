@@ -17,6 +17,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // visit sends users to a Service until the test ends.
@@ -32,6 +33,7 @@ func (s site) visit(t *testing.T, service, path string) {
 
 // The question needs a terminal, so the fleet runs in this process. It is not parallel, because it changes the folder.
 func TestANamespaceIsTunedWithoutFiles(t *testing.T) {
+	tier.E2E(t)
 	manifest := shopService("api", "shop", ` {requests: {cpu: 500m, memory: 512Mi}, limits: {cpu: "1", memory: 1Gi}}`)
 	s := newSite(t, "deploy/api", manifest+workloadOf("StatefulSet", ""))
 	s.loadPlimsoll(t)

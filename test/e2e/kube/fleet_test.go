@@ -263,6 +263,7 @@ func (s site) propose(t *testing.T, f reports.Fleet) {
 // Three Deployments from one Git repository are tuned by one command, and end as three branches with a pull request each. Once those are
 // merged and deployed, each has what was tested.
 func TestFleetEndsAsThreeBranches(t *testing.T) {
+	tier.E2E(t)
 	chart.NeedHelm(t)
 	s := newShop(t)
 	s.gatherByVPAs(t)
@@ -282,6 +283,7 @@ func TestFleetEndsAsThreeBranches(t *testing.T) {
 
 // A fleet goes on after a workload that is refused, and after kill -9 with the trials that it had.
 func TestFleetResumes(t *testing.T) {
+	tier.E2E(t)
 	const resources = ` {requests: {cpu: 20m, memory: 64Mi}, limits: {cpu: "1", memory: 64Mi}}`
 	s := newSite(t, "deploy/web", shopService("web", "shop", resources)+"---\n"+shopService("api", "shop", strings.ReplaceAll(resources, "64Mi", "256Mi")))
 	s.writeAll(t, map[string]string{"web.yaml": shopScenarios("web", s.ns), "api.yaml": strings.Replace(shopScenarios("api", s.ns), "name: app", "name: gone", 1)})

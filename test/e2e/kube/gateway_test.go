@@ -20,6 +20,7 @@ import (
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 const testToken = "t0ken-of-a-test-user"
@@ -62,6 +63,7 @@ spec:
 // Two services want a token, and only the real Traefik logs their requests. The run gets the token for one of them.
 // It is not parallel, because it changes the folder.
 func TestSilentServicesBehindTraefik(t *testing.T) {
+	tier.E2E(t)
 	private := func(name string) string {
 		const resources = " {requests: {cpu: 100m, memory: 128Mi}, limits: {memory: 256Mi}}\n"
 		const env = "          env: [{name: TOKEN, valueFrom: {secretKeyRef: {name: tester, key: token}}}]"
@@ -137,7 +139,7 @@ func (s site) startTraefik(t *testing.T) string {
 		plural := strings.ToLower(kind) + "s"
 		s.Apply(t, s.ns, crd("traefik.io", "v1alpha1", kind, plural))
 		t.Cleanup(func() { s.Kubectl(t, "delete", "crd", plural+".traefik.io") })
-		s.Kubectl(t, "wait", "--for=condition=Established", "crd", plural+".traefik.io")
+		s.AwaitEstablished(t, "crd", plural+".traefik.io")
 	}
 	s.Kubectl(t, "create", "clusterrolebinding", s.ns, "--clusterrole=cluster-admin", "--serviceaccount="+s.ns+":default")
 	t.Cleanup(func() { s.Kubectl(t, "delete", "clusterrolebinding", s.ns) })

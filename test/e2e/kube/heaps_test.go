@@ -9,10 +9,12 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // The kubelet puts the options for a full heap after those of envFrom, if that has any. The next Pod runs without them.
 func TestFullHeapsKeepOptionsFromElsewhere(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel() // nothing is measured
 	for name, c := range map[string]struct{ data, own string }{"set": {"_JAVA_OPTIONS: -Down=1", "-Down=1"}, "not set": {"A: b", ""}} {
 		t.Run(name, func(t *testing.T) {

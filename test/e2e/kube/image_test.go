@@ -8,10 +8,12 @@ import (
 
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // A build that is no release creates nothing until it has packed itself. After that a run needs no flag.
 func TestOwnImage(t *testing.T) {
+	tier.E2E(t)
 	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
 	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
 	s.write(t, file{Trials: 1, Start: "current"})
@@ -36,6 +38,7 @@ func TestOwnImage(t *testing.T) {
 
 // The reader has its account, and the kubelet refuses it.
 func TestAutoFallsBackToPrometheus(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
 	s.loadPlimsoll(t)

@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // small has one Pod, with the labels app and tier.
@@ -22,6 +23,7 @@ func small() string {
 
 // A Service that comes to select the copy during a run ends it before the next trial.
 func TestServiceThatComesLater(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", small()+withService)
 	s.write(t, file{Trials: 4, Start: "current", For: 5 * time.Second})
@@ -42,6 +44,7 @@ func TestServiceThatComesLater(t *testing.T) {
 
 // Who has the Role of deploy/copy-only.yaml and no other tests a copy, and can't change the workload.
 func TestRoleForCopiesOnly(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", small()+withService)
 	s.loadPlimsoll(t)
@@ -94,6 +97,7 @@ spec: {podSelector: {matchLabels: {%[1]s}}, policyTypes: [Egress], egress: [{to:
 
 // With the real enforcer, the copy reaches what the live Pod reaches, or the plan names the policies by which it does not.
 func TestPoliciesAndTheCopy(t *testing.T) {
+	tier.E2E(t)
 	manifests := strings.Replace(small(), "{matchLabels: {app: web}}", "{matchLabels: {app: web, tier: front}}", 1) +
 		strings.Replace(withService, "app: web", "app: web, tier: front", 1)
 	for _, role := range []string{"db", "other"} {

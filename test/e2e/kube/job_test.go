@@ -15,6 +15,7 @@ import (
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -51,6 +52,7 @@ const (
 )
 
 func TestJobTunedThenApplied(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	for _, c := range []struct{ object, manifest, applied string }{
 		{"cronjob/report", cronJobManifest, "cronjob/report"}, {"job/report", jobManifest, "job/report-tuned"},
@@ -95,6 +97,7 @@ func TestJobTunedThenApplied(t *testing.T) {
 
 // The real run takes 30 s, and the copy less than two.
 func TestJobIsComparedWithItsLastRun(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s, tune := newJobSite(t, "job/report", strings.NewReplacer("suspend: true, ", "", "-no-such-flag", `-last-mib, "60", -takes, 30s`).Replace(jobManifest))
 	s.Kubectl(t, "-n", s.ns, "wait", "--for=condition=Complete", s.object, "--timeout=5m")
@@ -109,6 +112,7 @@ func TestJobIsComparedWithItsLastRun(t *testing.T) {
 
 // The copy does the same work, but nothing shows how much memory the real run took.
 func TestAJobWhoseRunWasNotMeasuredKeepsItsValues(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	manifest := strings.NewReplacer("suspend: true, ", "", "-no-such-flag", `-last-mib, "60"`).Replace(jobManifest)
 	s, tune := newJobSite(t, "job/report", manifest)
@@ -120,6 +124,7 @@ func TestAJobWhoseRunWasNotMeasuredKeepsItsValues(t *testing.T) {
 }
 
 func TestJobOfAKilledRunIsRemoved(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s, tune := newJobSite(t, "cronjob/report", cronJobManifest)
 	cmd, _ := s.command(t, tune...)

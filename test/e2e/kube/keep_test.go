@@ -7,6 +7,7 @@ import (
 
 	workload "github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -41,6 +42,7 @@ func apply(t *testing.T, k *workload.Kube, cpu scenarios.MilliCPU, fresh bool) (
 
 // Pods stay for the next trial, unless their settings change or it needs fresh ones.
 func TestPodsAreKept(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel() // nothing is measured
 	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
 	k := s.open(t)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 const (
@@ -28,6 +29,7 @@ spec: {podSelector: {}, ingress: [{from: [{podSelector: {matchLabels: {app.kuber
 
 // Where a NetworkPolicy keeps the load out, the run says which before any change, and how to let it in. Then it works.
 func TestNetworkPolicy(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
 	s.loadPlimsoll(t)

@@ -57,6 +57,7 @@ func oracleService(t *testing.T, name, probe string) site {
 
 // A task has held 100Mi for a moment. Only the kernel remembers it.
 func TestKindServiceWithALivePeak(t *testing.T) {
+	tier.Integration(t)
 	s := oracleService(t, "pushgateway", "/-/ready")
 	s.Kubectl(t, "-n", s.ns, "exec", s.object, "--", "bash", "-c", `printf -v held '%104857600s' ''`)
 	r := s.confirmed(t, s.tuneCopy(t, "/orders", "/-/healthy", "64Mi", "1Gi")...)
@@ -68,6 +69,7 @@ func TestKindServiceWithALivePeak(t *testing.T) {
 }
 
 func TestKindApplication(t *testing.T) {
+	tier.Integration(t)
 	// The limit of cart is above its request, and that of web equals it.
 	cart := strings.Replace(caller("cart", ""), "10m, memory: 128Mi", "10m, memory: 96Mi", 1)
 	s := newApplication(t, cart+caller("web", "-calls=http://cart/"))
@@ -96,6 +98,7 @@ func TestKindApplication(t *testing.T) {
 }
 
 func TestKindJob(t *testing.T) {
+	tier.Integration(t)
 	manifest := strings.Replace(cronJobManifest, "{cpu: 50m}", "{cpu: 50m, memory: 200Mi}", 1)
 	s, tune := newJobSite(t, "cronjob/report", manifest)
 	e := expect.KeptLimit(t, s.confirmed(t, tune...).Result, 200*scenarios.MiB, 256*scenarios.MiB)
@@ -107,6 +110,7 @@ func TestKindJob(t *testing.T) {
 // The image sets the heap's share of the limit, so only the running process shows it.
 // That heap would fill any limit, so the limit is searched although it is above the request.
 func TestKindJVM(t *testing.T) {
+	tier.E2E(t)
 	const page = "/examples/servlets/servlet/HelloWorldExample"
 	s := oracleService(t, "tomcat-g1-17", page)
 	r := s.confirmed(t, s.tuneCopy(t, "/orders", page, "64Mi", "2Gi", "for: 5s", "for: 14s")...)
@@ -117,6 +121,7 @@ func TestKindJVM(t *testing.T) {
 
 // The copy takes its messages from a broker of its own, while the live worker goes on.
 func TestKindWorker(t *testing.T) {
+	tier.E2E(t)
 	s, file := newWorkerSite(t).of(t, "sidekiq", "sidekiq", sidekiqJob)
 	stop := s.feed(t, "sidekiq")
 	code, printed := s.tuneWith(t, file, 1, "--max-time", "8m")

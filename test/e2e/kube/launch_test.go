@@ -22,6 +22,7 @@ const smallDatabase = `
 `
 
 func TestLaunchNamesTheDependencyThatGivesOut(t *testing.T) {
+	tier.E2E(t)
 	manifests := workloadOf("Deployment", `-calls, "http://db:5432/?burn=10ms"`) + withService + smallDatabase
 	s := newSite(t, "deploy/web", manifests).asEditor(t)
 	s.loadPlimsoll(t)

@@ -6,10 +6,12 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // The demo service has neither an access log nor metrics.
 func TestNothingToLearn(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "")).asEditor(t)
 	code, printed := s.run(t, "tune", "deploy/web", "-n", s.ns, "--dry-run", "server")
@@ -21,6 +23,7 @@ func TestNothingToLearn(t *testing.T) {
 }
 
 func TestAServiceIsReachedThroughAPortForward(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
 	s.Apply(t, s.ns, "{apiVersion: v1, kind: Service, metadata: {name: front}, spec: {selector: {app: web}, ports: [{port: 9090, targetPort: 8080}]}}")

@@ -18,6 +18,7 @@ import (
 
 // One live Pod holds 80Mi, which no hit of the test makes a copy take.
 func TestALivePodThatUsesMoreIsAFloor(t *testing.T) {
+	tier.E2E(t)
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+withService)
 	pod, metrics := s.pods(t)[0].Name, s.client(t).Metrics.MetricsV1beta1().PodMetricses(s.ns)
 	s.Kubectl(t, "get", "--raw", "/api/v1/namespaces/"+s.ns+"/pods/"+pod+":8080/proxy/eat?mib=80")
@@ -61,6 +62,7 @@ func TestALivePodThatUsesMoreIsAFloor(t *testing.T) {
 
 // The live Pods need 150Mi for their start, and have a limit of 128Mi.
 func TestAPodThatIsKilledAtEveryStartGetsValues(t *testing.T) {
+	tier.E2E(t)
 	s := newUnreadySite(t, "deploy/web", workloadOf("Deployment", "-start-mib=150")+withService)
 	kube.Await(t, "a kill for memory", func(context.Context) bool {
 		ends := "jsonpath={.items[*].status.containerStatuses[*].lastState.terminated.reason}"

@@ -25,6 +25,7 @@ import (
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 func planFor(addresses []string, rate float64, length time.Duration) loadgen.Plan {
@@ -43,6 +44,7 @@ func planFor(addresses []string, rate float64, length time.Duration) loadgen.Pla
 }
 
 func TestLoadJob(t *testing.T) {
+	tier.E2E(t)
 	p := newPlace(t, map[string]string{"pod-security.kubernetes.io/enforce": "restricted"})
 	service := newPlace(t, nil)
 	plan := planFor(service.deployDemo(t, "2"), 50, 6*time.Second)
@@ -83,6 +85,7 @@ func TestLoadJob(t *testing.T) {
 
 // A team's own load test runs from its image, which has nothing of Plimsoll.
 func TestLoadJobRunsACommand(t *testing.T) {
+	tier.E2E(t)
 	p := newPlace(t, map[string]string{"pod-security.kubernetes.io/enforce": "restricted"})
 	p.cluster.Hitter(t)
 	service := newPlace(t, nil)
@@ -106,6 +109,7 @@ func TestLoadJobRunsACommand(t *testing.T) {
 }
 
 func TestLoadJobIsInterrupted(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel() // nothing is measured
 	p := newPlace(t, nil)
 	plan := planFor(p.deployDemo(t, "1"), 20, time.Minute)
@@ -133,6 +137,7 @@ func TestLoadJobIsInterrupted(t *testing.T) {
 }
 
 func TestLoadJobIsRefused(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel() // nothing is measured
 	for name, c := range map[string]struct {
 		prepare func(t *testing.T, p place, job *agent.LoadJob)
@@ -198,6 +203,7 @@ func (p place) loadPods(t *testing.T) []string {
 
 // Whatever becomes of the load's Pod while it runs makes the load invalid, and no error: the next trial may go well.
 func TestLoadPodIsLost(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel() // nothing is measured
 	for name, c := range map[string]struct {
 		end  func(t *testing.T, p place)
@@ -260,6 +266,7 @@ func agentIn(t *testing.T, pod string) (pid int) {
 
 // One Pod runs one load after the other, also after one that was told to end. If it is lost in between, another takes over.
 func TestOneLoadPod(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel() // nothing is measured
 	p := newPlace(t, nil)
 	addresses := p.deployDemo(t, "1")
@@ -305,6 +312,7 @@ func TestOneLoadPod(t *testing.T) {
 
 // Three Pods share each load. One that fails its part makes the load invalid, which names it, and is replaced for the next.
 func TestThreeLoadPods(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel() // nothing is measured
 	p := newPlace(t, nil)
 	plan := planFor(p.deployDemo(t, "1"), 60, 6*time.Second)
@@ -411,6 +419,7 @@ func TestThreeLoadPods(t *testing.T) {
 
 // A whole run has three load Pods.
 func TestTuneByThreeLoadPods(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
 	s.loadPlimsoll(t)

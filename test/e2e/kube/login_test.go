@@ -3,9 +3,12 @@ package kube
 import (
 	"regexp"
 	"testing"
+
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 func TestARedirectToALoginPageNamesTheFlag(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", shopService("web", "shop", " {limits: {cpu: 500m, memory: 128Mi}}"))
 	args := s.tuneCopy(t, "/orders", "/account")

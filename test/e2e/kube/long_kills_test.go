@@ -35,7 +35,7 @@ func TestLongLiveKills(t *testing.T) { killRuns(t, "--live", "--metrics", "metri
 func killRuns(t *testing.T, subject ...string) {
 	whole(t)
 	from := cmp.Or(*seed, time.Now().UnixNano())
-	t.Logf("seed %d; go on with it by: -args -long -seed=%d", from, from)
+	t.Logf("seed %d; go on with it by: make e2e-long SEED=%d", from, from)
 	const image = kube.PlimsollImage + "-killed"
 	shared.Start(t).PlimsollAs(t, built.Program(t, "cmd/plimsoll"), image)
 	args := slices.Concat(subject, []string{"--load-from", "job", "--image", image})

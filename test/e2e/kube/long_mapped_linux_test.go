@@ -12,6 +12,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -40,6 +41,7 @@ func TestLongMappedFileOnAWarmNode(t *testing.T) {
 
 // A sidecar sees no live Pod, but it sees what the copy maps without paying for it.
 func TestSidecarSeesFilesThatOthersPayFor(t *testing.T) {
+	tier.E2E(t)
 	s := warmSite(t)
 	s.write(t, file{Trials: 1, Start: "current", Startup: time.Minute, Tuning: "bounds: {memory: {min: 128Mi, max: 1Gi}}"})
 	_, printed, _ := s.auto(t, "tune")

@@ -9,16 +9,15 @@ import (
 
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
 
-// whole skips a test of `make e2e-long` where nobody asked for those.
+// whole leaves a test to `make e2e-long`.
 func whole(t *testing.T) {
 	t.Helper()
-	if !*longRuns {
-		t.Skip("it takes long: make e2e-long")
-	}
+	tier.Proof(t, "make e2e-long")
 }
 
 // demoOf is the demo service as a workload: at 80 hits/s a replica needs 80 × (2.6 ms + 0.25 ms) = 228m, and 78Mi.

@@ -22,6 +22,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -36,6 +37,7 @@ const byHost = "\n---\napiVersion: v1\nkind: Service\nmetadata: {name: web}\nspe
 // A mesh that allows only its own Pods keeps the load out, and the run says so before any change. From a Pod in the mesh, the load
 // reaches the copy through its Service, although its Host names the live one.
 func TestStrictMesh(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newMeshSite(t, file{Trials: 1})
 	code, printed := s.tuneByJob(t)
@@ -53,6 +55,7 @@ func TestStrictMesh(t *testing.T) {
 
 // Without the right to create a Service the mesh sends the hits to the live Pods. The idle copy does not pass, and the run ends.
 func TestLoadElsewhereIsVoid(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newMeshSite(t, file{Trials: 3, Rate: 50, For: time.Minute, Time: 20 * time.Minute})
 	grantReader(t, s.Clients, s.ns, true)

@@ -15,6 +15,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 const (
@@ -159,6 +160,7 @@ func (m manual) awaitOnly(t *testing.T, want string) {
 }
 
 func TestOperatorByTheDocs(t *testing.T) {
+	tier.E2E(t)
 	m := newManual(t)
 	m.Apply(t, m.namespace, webDeployment+webService)
 	m.install(t)

@@ -25,6 +25,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -47,12 +48,13 @@ spec:
 
 // A copy can always be tested; the object itself if GitOps leaves it alone. tune, preflight and compat say the same.
 func TestGitOps(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+withService)
 	s.Apply(t, s.ns, crd("argoproj.io", "v1alpha1", "Application", "applications")+crd("kustomize.toolkit.fluxcd.io", "v1", "Kustomization", "kustomizations"))
 	names := []string{"crd/applications.argoproj.io", "crd/kustomizations.kustomize.toolkit.fluxcd.io"}
 	t.Cleanup(func() { s.Kubectl(t, append([]string{"delete", "--wait=false"}, names...)...) })
-	s.Kubectl(t, append([]string{"wait", "--for=condition=Established"}, names...)...)
+	s.AwaitEstablished(t, names...)
 	s.write(t, file{Trials: 1})
 	argo := []string{"annotate", "argocd.argoproj.io/tracking-id=" + s.ns + ":apps/Deployment:" + s.ns + "/web"}
 	flux := []string{"label", "kustomize.toolkit.fluxcd.io/name=shop", "kustomize.toolkit.fluxcd.io/namespace=" + s.ns}
@@ -94,6 +96,7 @@ func TestGitOps(t *testing.T) {
 
 // A Rollout that waits for somebody in the middle is refused before any change; a copy of it can be tested.
 func TestRolloutWithSteps(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newUnreadySite(t, "rollout/web", strings.Replace(workloadOf("Rollout", ""), "{replicas: 2,", "{replicas: 2, strategy: {canary: {steps: [{setWeight: 50}, {pause: {}}]}},", 1)+withService)
 	s.PlayRollouts(t, s.ns)
@@ -112,6 +115,7 @@ func TestRolloutWithSteps(t *testing.T) {
 
 // Trials of one version say nothing of another: the search starts over, also with --resume.
 func TestDeployedInTheMiddle(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+withService)
 	s.write(t, file{Trials: 1, Start: "current", For: 15 * time.Second})
@@ -141,6 +145,7 @@ func TestDeployedInTheMiddle(t *testing.T) {
 
 // A volume that comes late is not the service's failure, and neither is a node.
 func TestLateVolumeAndNode(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	const data, label = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: data}", "plimsoll.test/late"
 	c := shared.Start(t)
@@ -177,6 +182,7 @@ func TestLateVolumeAndNode(t *testing.T) {
 
 // A LimitRange gives a sidecar that is not tuned limits that nobody wrote down.
 func TestSidecarWithDefaults(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel() // nothing is measured
 	s := newUnreadySite(t, "deploy/web", "apiVersion: v1\nkind: LimitRange\nmetadata: {name: defaults}\nspec: {limits: [{type: Container, default: {cpu: 200m, memory: 64Mi}, defaultRequest: {cpu: 50m}}]}")
 	time.Sleep(time.Second) // admission reads these from a cache
@@ -260,6 +266,7 @@ func raiseCPU(w http.ResponseWriter, r *http.Request) {
 
 // A search stays within what a webhook makes of small Pods, and says so.
 func TestRaisedByWebhook(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
 	if s.Machine == "" {

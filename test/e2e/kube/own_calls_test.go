@@ -3,10 +3,13 @@ package kube
 import (
 	"strings"
 	"testing"
+
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // It renders each page with a call to its public name, which leads to the live Pod.
 func TestACopyThatCallsItsPublicAddress(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	const calls = " {limits: {cpu: 500m, memory: 128Mi}}\n          args: [-calls=http://shop.example/ready]"
 	s := newSite(t, "deploy/web", shopService("web", "shop", calls))

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 const liveDatabase = `
@@ -34,6 +35,7 @@ func ordersOn(host string) string {
 
 // The example of docs/safety.md, with other names for image and namespace, and a shorter load: the copy writes to a PostgreSQL of its own.
 func TestCopyHasItsOwnDatabase(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	shared.Start(t).Postgres(t)
 	s := newUnreadySite(t, "deploy/web", liveDatabase)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 const callerOf = `
@@ -29,6 +30,7 @@ spec: {selector: {app: %[1]s}, ports: [{port: 80, targetPort: 8080}]}
 // A copy that waits for another service says so: its sidecar sees the connections, or else an ephemeral container. Either is gone with the copy.
 // The test runs alone: on a full node the copy gets a small CPU request, and a missed SLO then proves nothing.
 func TestCopyNamesItsDependency(t *testing.T) {
+	tier.E2E(t)
 	t.Run("sidecar", func(t *testing.T) { namesItsDependency(t, "sidecar", 15*time.Second) })
 	t.Run("reader", func(t *testing.T) { namesItsDependency(t, "reader", 45*time.Second) })
 }

@@ -32,6 +32,7 @@ spec:
 `
 
 func TestPreflightPrintsAPodTemplateThatWorks(t *testing.T) {
+	tier.E2E(t)
 	workload := strings.Replace(workloadOf("Deployment", ""),
 		"{labels: {app: web}}, spec", "{labels: {app: web, team: shop, tier: front}}, spec", 1)
 	s := newSite(t, "deploy/web", workload+withService).asEditor(t)

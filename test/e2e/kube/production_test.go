@@ -13,10 +13,12 @@ import (
 	"github.com/plimsoll/plimsoll/internal/production"
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // A memory limit that kills the new Pods needs no peak to be judged, and the printed command brings the old one back.
 func TestVerifySaysHowToUndo(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "-start-mib=60"))
 	verify := []string{"verify", "deploy/web", "-n", s.ns, "--prometheus-url", "http://" + s.prometheus(t)}
@@ -48,6 +50,7 @@ func TestVerifySaysHowToUndo(t *testing.T) {
 
 // Kubernetes keeps no revision from before the change, so only the commit tells of it.
 func TestVerifyFindsAChangeInGit(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "-start-mib=60"))
 	s.script(t, "git init -q && git -c user.name=Test -c user.email=test@example.com commit -q --allow-empty "+
@@ -67,6 +70,7 @@ func TestVerifyFindsAChangeInGit(t *testing.T) {
 
 // The new Pod finds no node, so the old ones serve on.
 func TestVerifyKnowsNothingOfAStuckRollout(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
 	s.Kubectl(t, "-n", s.ns, "set", "resources", "deploy/web", "--requests=cpu=900", "--limits=cpu=900")
@@ -89,13 +93,25 @@ metadata: {name: front}
 spec: {rules: [{http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {name: www}}}}]}}]}
 `
 
+// installTraefik returns the path of Traefik, which it installs from conda-forge if the PATH has none.
+func installTraefik(t *testing.T) string {
+	t.Helper()
+	if program, err := exec.LookPath("traefik"); err == nil {
+		return program
+	}
+	install := exec.CommandContext(t.Context(), "test/oracle/starters/traefik/install.sh")
+	install.Dir = "../../.."
+	if out, err := install.CombinedOutput(); err != nil {
+		t.Skipf("no Traefik: %s", out)
+	}
+	return "../../../.cache/oracle/app-traefik/bin/traefik"
+}
+
 // The real Traefik serves an Ingress. Only its metrics count the requests of the workload.
 func TestVerifyWithTraefik(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
-	program, err := exec.LookPath("traefik")
-	if err != nil {
-		t.Skip("there is no traefik: conda-forge and its makers have it")
-	}
+	program := installTraefik(t)
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+throughTraefik)
 	if s.Machine == "" {
 		t.Skip("Pods can be reached only on a cluster of ours")

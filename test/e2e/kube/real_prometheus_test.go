@@ -20,6 +20,7 @@ import (
 // A real Prometheus with the relabelings of kube-prometheus-stack, behind a proxy that asks for a token and a tenant, is
 // enough to judge a trial. Neither is printed or saved.
 func TestRealPrometheus(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
 	address := s.prometheus(t)

@@ -72,6 +72,7 @@ func (s site) objectsIn(t *testing.T) string {
 }
 
 func TestManifestsAreTestedWithoutADeploy(t *testing.T) {
+	tier.Integration(t)
 	s := newUnreadySite(t, "deploy/web", cacheOf(1)).asEditor(t)
 	s.loadPlimsoll(t)
 	s.write(t, shortTraffic())
@@ -99,6 +100,7 @@ func TestManifestsAreTestedWithoutADeploy(t *testing.T) {
 }
 
 func TestPipelineStopsAReleaseUntilItHasItsValues(t *testing.T) {
+	tier.E2E(t)
 	for _, host := range []string{"github", "gitlab"} {
 		t.Run(host, func(t *testing.T) {
 			deployed := cacheOf(8) + "---\n" + databaseSecret + "\n---\n" + cachingService + withService
@@ -137,6 +139,7 @@ func TestPipelineStopsAReleaseUntilItHasItsValues(t *testing.T) {
 }
 
 func TestStagingOnlyRaisesProduction(t *testing.T) {
+	tier.E2E(t)
 	rest := "---\n" + databaseSecret + "\n---\n"
 	production := newSite(t, "deploy/web", cacheOf(8)+rest+cachingService).asEditor(t)
 	roomy := strings.ReplaceAll(cachingService, "48Mi", "200Mi")

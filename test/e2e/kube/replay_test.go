@@ -21,6 +21,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/autoscaling/replay"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // unplaced is a Deployment whose Pods no scheduler takes. The test plays their kubelet, so they cost nothing and start on time.
@@ -188,6 +189,7 @@ spec:
 
 // The replay sets the same replicas as the real controller, one after the other, and each within two of its rounds.
 func TestReplayMatchesTheHPA(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	const round, length = autoscaling.DefaultSync, 8 * time.Minute
 	// Each rate holds for three rounds, and the last to the end.
@@ -276,6 +278,7 @@ func (s *playedPods) suggestedForSurges(t *testing.T, name string) *autoscaling.
 
 // KEDA's CRD takes a forecast, both in a ScaledObject that is there and in a new one for an HPA.
 func TestForecastFitsTheCRD(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newPlayedPods(t, time.Minute)
 	s.Needs(t, "keda.sh")

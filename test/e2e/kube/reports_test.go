@@ -17,6 +17,7 @@ import (
 	"github.com/plimsoll/plimsoll/test/chart"
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // deployment is one named like the simulated workload, with these resources as JSON.
@@ -71,6 +72,7 @@ func write(t *testing.T, path, text string) {
 
 // Every kind of patch puts the same derived values on a Deployment of a real API server, and leaves its sidecar alone.
 func TestPatchesApply(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel() // nothing is measured
 	c := shared.Start(t)
 	dir := t.TempDir()
@@ -137,6 +139,7 @@ func TestPatchesApply(t *testing.T) {
 
 // A scan of a real cluster names what was killed, what is set aside, and the command to run next; it changes nothing.
 func TestScan(t *testing.T) {
+	tier.E2E(t)
 	c := shared.Start(t)
 	c.Victim(t)
 	ns := c.Namespace(t, nil)

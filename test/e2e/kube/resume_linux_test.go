@@ -10,11 +10,13 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // A search that was killed goes on after its node was replaced by one of another name.
 func TestNodeReplacedBeforeResume(t *testing.T) {
+	tier.E2E(t)
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+withService)
 	s.write(t, file{Trials: 3})
 	args := append([]string{"tune", s.object, "-n", s.ns, "-f", "scenarios.yaml", "--yes"}, s.swiftly(t)...)

@@ -45,6 +45,7 @@ func (s site) grantGuard(t *testing.T) {
 
 // What no trial could work with ends the run before the live object is touched, with what would fix it.
 func TestNothingIsTouched(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	for _, c := range []struct {
 		name string
@@ -99,6 +100,7 @@ const restoredWithin = 90 * time.Second
 
 // Nobody has to be awake: after a run that is killed, the guard restores a live object, and a deadline removes a copy.
 func TestGuardRestores(t *testing.T) {
+	tier.Integration(t)
 	t.Parallel() // nothing is measured
 	onCopy := []string{"tune", "deploy/web", "-f", "scenarios.yaml", "--allow", "consumer"}
 	trialBegun := []string{"deploy", "-o", `jsonpath={.items[*].spec.template.metadata.annotations.plimsoll\.dev/trial}`}
@@ -160,6 +162,7 @@ func TestGuardRestores(t *testing.T) {
 
 // The load stops within 5 seconds if a Pod suffers that serves users, or if the user's own condition is true, and the run says so.
 func TestProductionSuffers(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	t.Run("a live Pod crashes", func(t *testing.T) {
 		s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
@@ -186,6 +189,7 @@ func TestProductionSuffers(t *testing.T) {
 
 // Production and staging both have deploy/web, and only staging has a label.
 func TestARunReadsOneCluster(t *testing.T) {
+	tier.E2E(t)
 	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
 	both := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		for _, cluster := range []string{"", "staging"} {
@@ -263,6 +267,7 @@ func (s site) stopsLoad(t *testing.T, why string, suffer func(), args ...string)
 
 // --setup makes what is missing, from the binary alone, and then a run works.
 func TestSetup(t *testing.T) {
+	tier.Integration(t)
 	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
 	s.loadPlimsoll(t)
 	s.user = "" // only the administrator may, whose kubeconfig it is

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -22,6 +23,7 @@ func (s site) proposal(t *testing.T, flags ...string) trial.Proposal {
 }
 
 func TestScanRunsCatOnlyIfAsked(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := oracleService(t, "pushgateway", "/-/ready")
 	s.Kubectl(t, "-n", s.ns, "exec", s.object, "--", "bash", "-c", `printf -v held '%52428800s' ''`)
@@ -35,6 +37,7 @@ func TestScanRunsCatOnlyIfAsked(t *testing.T) {
 }
 
 func TestScanSaysThatAnImageHasNoCat(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "")).asEditor(t)
 	if p := s.proposal(t, "--exec"); !strings.Contains(p.Missing, "has no cat") || len(p.Changed()) > 0 {

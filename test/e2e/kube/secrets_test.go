@@ -8,6 +8,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/expect"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // secretPod has a secret in every place that takes a text. The victim reads no argument after "--".
@@ -58,6 +59,7 @@ spec: {selector: {app: web}, ports: [{port: 8080}]}
 `
 
 func TestSecretsOfAPodStayOutOfAllThatARunWrites(t *testing.T) {
+	tier.E2E(t)
 	for object, manifest := range map[string]string{
 		"deploy/web": "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web, annotations: {key: SECRET}}\nspec:\n  selector: {matchLabels: {app: web}}\n  template:" +
 			strings.NewReplacer("RESTART", "Always", "FLAGS", "").Replace(secretPod),

@@ -11,6 +11,7 @@ import (
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -60,6 +61,7 @@ func (s site) applyFound(t *testing.T, r scenarios.Resources) (printed string) {
 
 // The search begins at the limits of the Pod, not at its own bounds, and apply makes the scheduler count the new requests.
 func TestShapePodLevelResources(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	manifest := strings.Replace(shaped("Deployment", "resources: {requests: {cpu: 150m, memory: 32Mi}, limits: {cpu: 600m, memory: 96Mi}}"),
 		`resources: {requests: {cpu: 100m}, limits: {cpu: "1", memory: 128Mi}}`, "", 1)
@@ -83,6 +85,7 @@ func TestShapePodLevelResources(t *testing.T) {
 
 // A native sidecar gets the limits under test, and its counters are read.
 func TestShapeNativeSidecar(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", shaped("Deployment", `initContainers: [{name: proxy, image: `+kube.VictimImage+
 		`, args: ["-listen=:8081"], restartPolicy: Always, resources: {requests: {cpu: 50m}, limits: {cpu: 300m, memory: 64Mi}}}]`)+withService)
@@ -97,6 +100,7 @@ func TestShapeNativeSidecar(t *testing.T) {
 
 // The copy claims nothing, and the StatefulSet itself keeps its claim.
 func TestShapeClaimTemplates(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	manifest := strings.NewReplacer("replicas: 2", "replicas: 1, volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], "+
 		`storageClassName: "", resources: {requests: {storage: 1Mi}}}}]`,
@@ -123,6 +127,7 @@ spec: {capacity: {storage: 1Mi}, accessModes: [ReadWriteOnce], hostPath: {path: 
 
 // A load balancer marks the Pods that it sends to, and so never the copy.
 func TestShapeReadinessGates(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	const gate = "target-health.plimsoll.test/web"
 	s := newUnreadySite(t, "deploy/web", shaped("Deployment", "readinessGates: [{conditionType: "+gate+"}]")+withService)
@@ -139,6 +144,7 @@ func TestShapeReadinessGates(t *testing.T) {
 
 // A Rollout that takes its template from a Deployment is tested on a copy, and the values go to that Deployment.
 func TestShapeWorkloadRef(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newUnreadySite(t, "rollout/web", strings.NewReplacer("replicas: 2", "replicas: 0", "name: web", "name: template").Replace(workloadOf("Deployment", ""))+`---
 apiVersion: argoproj.io/v1alpha1
@@ -165,6 +171,7 @@ spec: {replicas: 2, workloadRef: {apiVersion: apps/v1, kind: Deployment, name: t
 
 // The VPA's boost, which works in mode Off too, is stopped for the search and is back afterwards.
 func TestShapeStartupBoost(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+withService+`---
 apiVersion: autoscaling.k8s.io/v1

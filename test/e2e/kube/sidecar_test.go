@@ -12,6 +12,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/sidecar"
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -71,6 +72,7 @@ func readBySidecar(t *testing.T, x trial.Trial, containers int) {
 }
 
 func TestSidecarReads(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	const (
 		resources  = `resources: {requests: {cpu: 100m}, limits: {cpu: "1", memory: 128Mi}}`
@@ -111,6 +113,7 @@ func TestSidecarReads(t *testing.T) {
 
 // metrics-server is the cross-check, also with only the role edit. A trial has to last for two of its readings.
 func TestSidecarAgreesWithMetricsServer(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := sidecarSite(t, "").asEditor(t)
 	s.write(t, file{Trials: 1, Rate: 100, For: time.Minute, Soak: time.Minute})
@@ -124,6 +127,7 @@ func TestSidecarAgreesWithMetricsServer(t *testing.T) {
 
 // A search begins at the most that the cluster allows, and the sidecar still fits.
 func TestSidecarLeavesRoom(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	const (
 		quota = `{apiVersion: v1, kind: ResourceQuota, metadata: {name: all}, spec: {hard: {limits.cpu: "4", limits.memory: 2Gi}}}
@@ -159,6 +163,7 @@ func TestSidecarLeavesRoom(t *testing.T) {
 
 // The whole container dies, and its cgroup with it. The trial ends long before its load would.
 func TestSidecarSeesAnOOMKill(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := sidecarSite(t, "-leak-kib=4096")
 	s.write(t, file{Trials: 1, Start: "current", For: 3 * time.Minute, Time: 20 * time.Minute})
@@ -171,6 +176,7 @@ func TestSidecarSeesAnOOMKill(t *testing.T) {
 
 // Without a probe it may be Ready for a moment, and is killed before the sidecar has seen it. That is a verdict, and no fault of the sidecar.
 func TestSidecarAndAKillAtTheStart(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := sidecarSite(t, "-start-mib=80", "readinessProbe: {httpGet: {path: /ready, port: 8080}, periodSeconds: 1},", "")
 	s.write(t, file{Trials: 1, Start: "ample", Startup: time.Minute, Tuning: "bounds: {cpu: {min: 50m, max: 1}, memory: {min: 24Mi, max: 48Mi}}"})
@@ -182,6 +188,7 @@ func TestSidecarAndAKillAtTheStart(t *testing.T) {
 
 // Without a sidecar the run says why in one line, and reads the kubelet.
 func TestSidecarFallsBack(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		args, why string
@@ -213,6 +220,7 @@ func TestSidecarFallsBack(t *testing.T) {
 
 // The sidecar's image can't be pulled, and nothing else needs it.
 func TestSidecarDoesNotStart(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := sidecarSite(t, "")
 	s.write(t, file{Trials: 1, Start: "current"})

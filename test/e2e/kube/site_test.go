@@ -17,6 +17,7 @@ import (
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/built"
 	"github.com/plimsoll/plimsoll/test/support/expect"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/tuner"
 )
@@ -66,7 +67,7 @@ func newUnreadySite(t *testing.T, object, manifests string) site {
 	c.Victim(t)
 	s := site{Cluster: c, ns: c.Namespace(t, nil), dir: t.TempDir(), object: object}
 	s.user = grant(t, c.Clients, s.ns, preflight.Read, preflight.Nodes, preflight.Tune, preflight.Copy, preflight.Load, preflight.Reader)
-	if strings.Contains(manifests, "kind: VerticalPodAutoscaler") && !testing.Short() { // short runs have the object without its controllers
+	if strings.Contains(manifests, "kind: VerticalPodAutoscaler") && tier.RunsE2E() { // earlier tiers have no VPA controllers
 		c.AwaitVPA(t)
 	}
 	c.Apply(t, s.ns, manifests)

@@ -12,11 +12,13 @@ import (
 
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // The first commands of the docs need only the role edit, and do no harm whatever happens to them. See ../stranger.sh.
 // With -vm the service runs on the node with systemd and cgroup v2: make e2e-v2 ONLY=TestStranger.
 func TestStranger(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel() // nothing is measured
 	c := shared.Start(t)
 	c.Plimsoll(t, built.Program(t, "cmd/plimsoll"))
@@ -43,7 +45,7 @@ func TestStranger(t *testing.T) {
 	do("missing") // nobody has loaded it yet
 	c.LoadArchive(t, filepath.Join(work, "plimsoll.tar"))
 	do("kills")
-	if *longRuns || shared.VM {
+	if tier.RunsProofs() {
 		do("whole")
 	}
 }

@@ -29,6 +29,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // rules of a namespace: each Pod needs a label, few limits are allowed, and none far above its request.
@@ -67,6 +68,7 @@ spec:
 // A namespace with rules, a private registry, a tainted node, and one that comes after a minute: preflight says what the
 // cluster refuses, and one template makes all work.
 func TestStrictNamespace(t *testing.T) {
+	tier.E2E(t)
 	manifests := strings.NewReplacer("{labels: {app: web}}, spec: {", "{labels: {app: web, team: shop}}, spec: {tolerations: [{key: dedicated, operator: Exists}], ",
 		"requests: {cpu: 100m}, limits: {cpu: \"1\"", "requests: {cpu: 250m}, limits: {cpu: 500m").Replace(workloadOf("Deployment", ""))
 	s := newSite(t, "deploy/web", manifests)
@@ -175,6 +177,7 @@ func (s site) serveImages(t *testing.T, images http.Handler) (onNode, here strin
 
 // An image for other processors ends the run before any change, with the way to choose nodes.
 func TestOtherArchitecture(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel() // nothing is measured
 	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
 	onNode, here := s.serveImages(t, registry.New(registry.Logger(log.New(io.Discard, "", 0))))

@@ -47,6 +47,7 @@ spec: {scaleTargetRef: {name: web}, minReplicaCount: 2, maxReplicaCount: 4, trig
 `
 
 func TestTunedAndRestored(t *testing.T) {
+	tier.Integration(t)
 	t.Parallel()
 	for _, c := range []struct {
 		name, object, manifests string
@@ -106,6 +107,7 @@ func (s site) killOnce(t *testing.T, what string, there func() bool, args ...str
 
 // A run that is killed leaves everything changed; `plimsoll restore` undoes that.
 func TestKilledRunIsRestored(t *testing.T) {
+	tier.Integration(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+autoscalers)
 	s.write(t, file{Trials: 3})
@@ -120,6 +122,7 @@ func TestKilledRunIsRestored(t *testing.T) {
 
 // A run that is killed between pinning the HPA and its first trial leaves the HPA, the real one, to change the replicas.
 func TestKilledAfterPinning(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+autoscalers)
 	s.write(t, file{Trials: 1})
@@ -167,6 +170,7 @@ func (s site) withoutTrials(t *testing.T) string {
 
 // So does the next run, by itself.
 func TestNextRunRestores(t *testing.T) {
+	tier.Integration(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+autoscalers)
 	s.write(t, file{Trials: 1})
@@ -182,6 +186,7 @@ func TestNextRunRestores(t *testing.T) {
 
 // A second search of a workload, and a restore of it, keep off it while the first run is alive, and say who that is.
 func TestSecondRunKeepsOff(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
 	s.write(t, file{Trials: 1, Start: "current", For: 3 * time.Minute, Time: 10 * time.Minute}) // as long as the others need
@@ -217,6 +222,7 @@ func TestSecondRunKeepsOff(t *testing.T) {
 
 // What somebody else changed makes the trial doubtful, is named, and is left to them.
 func TestForeignChangeIsNamedAndLeft(t *testing.T) {
+	tier.Integration(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
 	s.write(t, file{Trials: 3})
@@ -242,6 +248,7 @@ func TestForeignChangeIsNamedAndLeft(t *testing.T) {
 
 // The cluster's own words come in seconds, and nothing stays changed.
 func TestRefusals(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	for _, c := range []struct {
 		name, manifest, says string
@@ -278,6 +285,7 @@ func TestRefusals(t *testing.T) {
 
 // A controller that keeps the object as it is declared elsewhere would undo every trial.
 func TestManagedObjectIsRefused(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", strings.Replace(workloadOf("Deployment", ""), "team: a", "argocd.argoproj.io/instance: shop", 1))
 	s.write(t, file{Trials: 2})
@@ -296,6 +304,7 @@ func TestManagedObjectIsRefused(t *testing.T) {
 }
 
 func TestDryRunChangesNothing(t *testing.T) {
+	tier.Integration(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+autoscalers)
 	s.write(t, file{Trials: 2})

@@ -15,6 +15,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/test/earlier"
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 var (
@@ -27,6 +28,7 @@ const leftBehind = "leases,deploy,hpa,vpa,networkpolicies,jobs,secrets"
 
 // What a killed run of an earlier version left in a cluster is put there again, and today's restore must undo it.
 func TestRestoreAfterAnEarlierVersion(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	for _, run := range earlier.RunsWith(t, "objects.json") {
 		t.Run(run, func(t *testing.T) {
@@ -83,9 +85,7 @@ func (s site) putObjects(t *testing.T, recorded, existing string) {
 
 // TestRecordAKilledRun makes the files for the test above, at a release.
 func TestRecordAKilledRun(t *testing.T) {
-	if *recordWith == "" {
-		t.Skip("it only records; give -record-with and -record-to")
-	}
+	tier.Proof(t, "go test with PLIMSOLL_TIER=proof, -record-with and -record-to")
 	s := newSite(t, "deploy/web", workloadOf("Deployment", "")+autoscalers)
 	s.write(t, file{Trials: 3, DefaultMemory: true}) // an earlier version may not know the keys
 	command := strings.Fields(*recordWith)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -18,9 +19,7 @@ import (
 // v2Site has one replica of the victim on that node. changes are pairs of old and new text of its manifest.
 func v2Site(t *testing.T, args string, changes ...string) site {
 	t.Helper()
-	if !shared.VM {
-		t.Skip("it needs the node with systemd and cgroup v2: make e2e-v2")
-	}
+	tier.Proof(t, "make e2e-v2")
 	t.Parallel() // make e2e-v2 runs two at a time, one for each processor of the node
 	node := shared.Start(t).VM
 	if node == "" {

@@ -9,11 +9,13 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // A watch has a row for each container, and the one that was killed for its memory comes first. Without the right to read
 // kubelets, metrics-server tells what is used.
 func TestWatch(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	s := newSite(t, "deploy/web", workloadOf("Deployment", ""))
 	all := s.pods(t)

@@ -17,6 +17,7 @@ import (
 	"github.com/plimsoll/plimsoll/observer"
 	observerkube "github.com/plimsoll/plimsoll/observer/kube"
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -114,6 +115,7 @@ func (p place) metrics(ctx context.Context, targets []observer.Target) ([]observ
 
 // OOM kills of a main process, a child whose parent lives on and a sidecar are each counted once; throttling is seen.
 func TestWatchedInACluster(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel() // the limits are far below what the node has
 	p := newPlace(t, nil)
 	f := p.follow(t)
@@ -232,6 +234,7 @@ func (f *followed) checkEnds(t *testing.T) {
 
 // Who may read neither nodes nor the metrics API gets no figure, and is told what is missing.
 func TestNodesForbidden(t *testing.T) {
+	tier.E2E(t)
 	t.Parallel()
 	p := newPlace(t, nil)
 	f := p.follow(t)

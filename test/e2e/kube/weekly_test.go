@@ -17,6 +17,7 @@ import (
 	"github.com/plimsoll/plimsoll/test/support/built"
 	"github.com/plimsoll/plimsoll/test/support/forge"
 	"github.com/plimsoll/plimsoll/test/support/past"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // team merges the weekly pull request, and the real Argo CD deploys it.
@@ -31,9 +32,7 @@ type team struct {
 // TestLongWeeklyPipeline has a made-up history before its first round. From then on, Prometheus scrapes the real
 // kubelet and kube-state-metrics.
 func TestLongWeeklyPipeline(t *testing.T) {
-	if !*longRuns {
-		t.Skip("takes 10 minutes: make e2e-long")
-	}
+	tier.Proof(t, "make e2e-long")
 	for _, kind := range []forge.Kind{forge.GitHub, forge.GitLab} {
 		t.Run(string(kind), func(t *testing.T) {
 			m := newTeam(t, kind)

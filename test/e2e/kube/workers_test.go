@@ -19,6 +19,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/expect"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // workerSite has the live workers of test/workers/apps in a restricted namespace, and a user with the role edit.
@@ -61,7 +62,7 @@ func (s workerSite) of(t *testing.T, name, kind string, edits ...[2]string) (_ w
 	s.object, s.dir = "deploy/"+name, t.TempDir()
 	s.awaitReady(t)
 	_, file = s.run(t, "init", s.object, "-n", s.ns, "--worker", kind)
-	if !*longRuns {
+	if !tier.RunsProofs() {
 		file = strings.NewReplacer("warmup: auto", "warmup: 1s", "for: auto", "for: 13s").Replace(file)
 	}
 	for _, e := range append(edits, [][2]string{{`image: (redis|rabbitmq):\S+`, "image: localhost/test-broker:1"},
@@ -194,6 +195,7 @@ func (s workerSite) soakForAnHour(t *testing.T, file string) {
 }
 
 func TestWorkers(t *testing.T) {
+	tier.E2E(t)
 	all, trials := newWorkerSite(t), 1
 	for name, c := range map[string]struct {
 		kind  string

@@ -45,7 +45,7 @@ func up(ctx context.Context, repository string, p plan) error {
 Logs:                         %s/log
 A command inside its network: nsenter -t %d -n COMMAND
 Load an image:                %s -a %s/run/containerd/containerd.sock -n k8s.io images import FILE.tar
-Tests on it:                  PLIMSOLL_CLUSTER=%s go test ./test/e2e/kube
+Tests on it:                  PLIMSOLL_CLUSTER=%s go test ./test/e2e/kube -run NAME
 End it:                       make cluster-down (go run ./test/kube/cluster down -name %s)
 `, d.Name, d.Kubeconfig, d.Kubectl, d.Dir, d.PID, d.Ctr, d.Dir, d.Name, d.Name)
 	if d.VM != nil {

@@ -13,13 +13,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/tuner"
 )
 
 var (
-	compares = flag.Bool("compare", false, "run TestCompare; each day is judged for as long as -hold says")
-	dayIDs   = flag.String("days", "", "days of TestCompare, separated by commas; all if empty")
+	dayIDs = flag.String("days", "", "days of TestCompare, separated by commas; all if empty")
 )
 
 // valueSet is one way to size a service.
@@ -75,9 +75,7 @@ const (
 
 // TestCompare sizes each of hardDays in four ways. These values and the owner's live through the day side by side.
 func TestCompare(t *testing.T) {
-	if *state == "" || !*compares {
-		t.Skip("it takes two hours: make compare")
-	}
+	tier.Proof(t, "make compare")
 	t.Cleanup(func() { writeCompareTables(t, os.Stdout) })
 	start := newProofs(t)
 	days := slices.DeleteFunc(slices.Clone(hardDays), func(d hardDay) bool { return !chosen(*dayIDs, d.id) || !chosen(*names, d.name) })

@@ -17,10 +17,11 @@ import (
 	core "k8s.io/api/core/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-var dayLength = flag.Duration("day", 0, "how long a day of TestDays lasts; 0: it does not run")
+var dayLength = flag.Duration("day", 11*time.Minute, "how long a day of TestDays lasts")
 
 // day is a service, and what happens to it that no GET of path shows.
 type day struct {
@@ -72,9 +73,7 @@ var days = []day{
 // TestDays lets each service live through a day, tunes it with one GET and the role edit, applies the values, and repeats the day.
 // A day lasts minutes, so plimsoll reaches the cluster through Cluster.Aged.
 func TestDays(t *testing.T) {
-	if *state == "" || *dayLength == 0 {
-		t.Skip("it takes 35 minutes: make days")
-	}
+	tier.Proof(t, "make days")
 	start := newProofs(t)
 	for i, d := range slices.DeleteFunc(slices.Clone(days), func(d day) bool { return !chosen(*names, d.name) }) {
 		t.Run(d.name, func(t *testing.T) {

@@ -3,7 +3,6 @@ package pods
 import (
 	"context"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"math"
 	"os"
@@ -19,10 +18,9 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
-
-var provesEvidence = flag.Bool("evidence", false, "run TestEvidence")
 
 // filled is a service whose users fill its memory with something that no test sends.
 type filled struct {
@@ -72,9 +70,7 @@ func judgeUnmoved(t *testing.T, rounds []scenarios.Resources) {
 // TestEvidence tunes each service with one GET and the role edit, applies the values, and lets the same users come
 // again. Plimsoll reaches the cluster through Cluster.Aged.
 func TestEvidence(t *testing.T) {
-	if *state == "" || !*provesEvidence {
-		t.Skip("it takes 25 minutes: make evidence")
-	}
+	tier.Proof(t, "make evidence")
 	start := newProofs(t)
 	services := slices.DeleteFunc(filledServices(), func(f filled) bool { return !chosen(*dayIDs, f.id) })
 	for i, f := range services {

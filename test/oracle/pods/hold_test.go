@@ -17,10 +17,11 @@ import (
 
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-var length = flag.Duration("hold", 0, "how long a live Pod carries the tested load; 0: TestHold does not run")
+var length = flag.Duration("hold", 0, "how long a live Pod carries the tested load")
 
 // held is a service as its owner runs it.
 type held struct {
@@ -55,9 +56,7 @@ var heldServices = []held{
 }
 
 func TestHold(t *testing.T) {
-	if *state == "" || *length == 0 {
-		t.Skip("it takes hours: make hold")
-	}
+	tier.Proof(t, "make hold")
 	t.Cleanup(func() { writeHoldTable(t, os.Stdout) })
 	start := newProofs(t)
 	for i, h := range chosenServices(t) {

@@ -2,7 +2,6 @@ package pods
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -15,10 +14,9 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
-
-var learns = flag.Bool("learn", false, "run TestLearned; its live Pods are watched for as long as -hold says")
 
 // mixed is a service that tells its traffic in one way only.
 type mixed struct {
@@ -57,9 +55,7 @@ var mixedServices = []mixed{
 
 // TestLearned gives tune no path and no file, and answers its questions in a terminal, while the live Pod carries a mixed load.
 func TestLearned(t *testing.T) {
-	if *state == "" || !*learns {
-		t.Skip("it takes 20 minutes: make learned")
-	}
+	tier.Proof(t, "make learned")
 	start := newProofs(t)
 	for i, m := range mixedServices {
 		if !chosen(*names, m.name) {

@@ -8,9 +8,11 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
-var pauseLength = flag.Duration("paused", 0, "how long a rollout stays paused; 0: TestPausedRollout does not run")
+var pauseLength = flag.Duration("paused", 10*time.Minute, "how long a rollout stays paused")
 
 // The target is below what the Pods use, so the HPA keeps all three with today's values.
 const hpaOfThree = `
@@ -26,9 +28,7 @@ spec:
 // TestPausedRollout applies lower requests to a paused Deployment under load. Its old Pods stay, and the real HPA
 // must keep all of them.
 func TestPausedRollout(t *testing.T) {
-	if *state == "" || *pauseLength == 0 {
-		t.Skip("it takes 20 minutes: make paused-rollout")
-	}
+	tier.Proof(t, "make paused-rollout")
 	const pods, untilMetrics = 3, 90 * time.Second
 	h := heldServices[slices.IndexFunc(heldServices, func(h held) bool { return h.name == "caddy" })]
 	h.rate *= pods

@@ -15,7 +15,7 @@ import (
 )
 
 var (
-	state = flag.String("state", "", "folder for the results; a step that has one there is not run again. Empty: nothing runs")
+	state = flag.String("state", "", "folder for the results; a step that has one there is not run again")
 	names = flag.String("services", "", "services, separated by commas; all if empty")
 	steps = flag.String("steps", "", "steps, as their folders are named, separated by commas; all if empty")
 )

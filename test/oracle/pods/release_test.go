@@ -1,7 +1,6 @@
 package pods
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -14,10 +13,9 @@ import (
 	"github.com/plimsoll/plimsoll/test/chart"
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/forge"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
-
-var releases = flag.Bool("releases", false, "run TestReleases; visitors stay for as long as -hold says")
 
 const (
 	// releaseHistory is how long a deployed version has visitors before its release or its launch is tested.
@@ -39,9 +37,7 @@ func inLane(test func()) {
 // TestReleases tests each case of release_cases_test.go before it is deployed. It then deploys the case with the tested
 // values, and sends visitors. -days chooses cases by their IDs.
 func TestReleases(t *testing.T) {
-	if *state == "" || !*releases {
-		t.Skip("it takes hours: make releases")
-	}
+	tier.Proof(t, "make releases")
 	t.Cleanup(func() { writeReleaseTables(t, os.Stdout) })
 	chart.NeedHelm(t)
 	start := newProofs(t)

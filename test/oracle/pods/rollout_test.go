@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // rollouts are the Pods that the real HPA wanted at steady load.
@@ -26,9 +28,7 @@ func autoscaled() held {
 
 // TestRolloutUnderHPA tunes two replicas with their HPA, applies the result, and then replaces the Pods twice under the tested load.
 func TestRolloutUnderHPA(t *testing.T) {
-	if *state == "" {
-		t.Skip("it takes half an hour: make rollout")
-	}
+	tier.Proof(t, "make rollout")
 	const warm, steady, watched = 5 * time.Minute, 30 * time.Second, 4 * time.Minute
 	p := newProofs(t)(t, autoscaled(), "hpa")
 	dir := p.begin("hpa")

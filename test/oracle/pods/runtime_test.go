@@ -13,16 +13,16 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/cluster/load"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // TestRuntimesAreRead runs two trials on copies of the services whose Pod's spec says nothing of their heap. After their install.sh:
 //
-//	go test ./test/oracle/pods -timeout 30m -run TestRuntimesAreRead -args -state=$PWD/.cache/oracle/runtime
+//	PLIMSOLL_TIER=proof go test ./test/oracle/pods -timeout 30m -run TestRuntimesAreRead \
+//	  -args -state=$PWD/.cache/oracle/runtime
 func TestRuntimesAreRead(t *testing.T) {
-	if *state == "" {
-		t.Skip("it needs -state, and the services of make hold")
-	}
+	tier.Proof(t, "go test with PLIMSOLL_TIER=proof and -state, after make hold")
 	start := newProofs(t)
 	for _, h := range chosenServices(t) {
 		if h.name == "dotnet" || strings.HasPrefix(h.name, "tomcat-g1") {

@@ -12,11 +12,12 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/test/oracle/apps/catalog"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 var (
-	stallLength = flag.Duration("stall", 0, "how long a database waits; 0: TestStall does not run")
+	stallLength = flag.Duration("stall", 0, "how long a database waits")
 	withLowest  = flag.Bool("lowest", true, "false: TestStall leaves out \"tune --memory-limit lowest\"")
 	lanes       = flag.Int("lanes", 1, "how many services of TestStall, or tests of TestReleases, run side by side")
 	visitsFirst = flag.Duration("before", 3*time.Minute, "how long a live Pod of TestStall has visitors before tune")
@@ -53,9 +54,7 @@ func stallStep(side string) string {
 // TestStall tunes each service, and lets the old and the new values live through a stall of its database.
 // With -vm the stall is on the node with cgroup v2; tune is not.
 func TestStall(t *testing.T) {
-	if *state == "" || *stallLength == 0 {
-		t.Skip("it takes over an hour: make stall")
-	}
+	tier.Proof(t, "make stall")
 	t.Cleanup(func() { writeStallTables(t, os.Stdout) })
 	start := newProofs(t)
 	name := func(s catalog.Stalled) string { return s.Name }

@@ -9,15 +9,18 @@ import (
 	"testing"
 )
 
+// TooBusy begins the message of a test that SkipBusy has skipped.
+const TooBusy = "the machine was too busy to measure"
+
 // SkipBusy skips a test that could not measure because the machine had too much else to do. It fails the test unless
-// the kernel agrees, because a bug may blame the machine too. test/all.sh counts these skips by their first words.
+// the kernel agrees, because a bug may blame the machine too. test/skips.txt must list the test.
 func SkipBusy(t testing.TB, evidence string) {
 	t.Helper()
 	seen, busy := readMachine().busySince(atStart, runtime.NumCPU())
 	if !busy {
 		t.Fatalf("nothing was measured, and the kernel does not show a busy machine (%s):\n%s", seen, evidence)
 	}
-	t.Skipf("the machine was too busy to measure: %s\n%s", seen, evidence)
+	t.Skipf("%s: %s\n%s", TooBusy, seen, evidence)
 }
 
 // Busy says whether plimsoll, which measured nothing, names what a busy machine does to it: it or the service got no
@@ -47,8 +50,9 @@ type machine struct {
 
 var atStart = readMachine()
 
-// A machine is busy from this load for each core, or from this share of stolen time.
-const busyLoad, busySteal = 0.75, 0.02
+// A machine is busy from this load for each core, or from this share of stolen time. A test that keeps every core
+// working causes a load of 1 for each core by itself, so a lower bound would excuse any such test.
+const busyLoad, busySteal = 2, 0.02
 
 func (m machine) busySince(start machine, cores int) (seen string, busy bool) {
 	if m.ticks == 0 {

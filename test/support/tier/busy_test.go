@@ -27,7 +27,8 @@ func TestTheKernelHasToAgree(t *testing.T) {
 	start := machine{ticks: 1000, stolen: 500}
 	for now, want := range map[machine]bool{
 		{load: 0.8, ticks: 2000, stolen: 505}: false,
-		{load: 3.0, ticks: 2000, stolen: 505}: true,
+		{load: 3.0, ticks: 2000, stolen: 505}: false,
+		{load: 4.5, ticks: 2000, stolen: 505}: true,
 		{load: 0.8, ticks: 2000, stolen: 600}: true,
 		{}:                                    false,
 	} {

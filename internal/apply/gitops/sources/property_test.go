@@ -94,7 +94,6 @@ func deployedIn(t *testing.T, folder string, clusters int) map[string]string {
 
 // The tested workload is web of cluster 0. Whatever else the tree shares with it, an accepted edit changes only that workload.
 func TestEditChangesOneWorkloadOfOneRoot(t *testing.T) {
-	tier.Slow(t)
 	t.Run("40 trees", func(t *testing.T) { editTrees(t, 40) })
 	t.Run("300 trees", func(t *testing.T) { tier.E2E(t); editTrees(t, 300) })
 }

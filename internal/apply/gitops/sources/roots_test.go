@@ -10,6 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/test/chart"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -204,7 +205,7 @@ func TestReleases(t *testing.T) {
 		{name: "helmCharts", edited: "prod/v.yaml", files: with(small, "prod/v.yaml", values,
 			"prod/kustomization.yaml", "helmGlobals: {chartHome: ..}\nhelmCharts: [{name: chart, releaseName: web, valuesFile: v.yaml}]\n")},
 	}
-	if testing.Short() {
+	if !tier.RunsE2E() {
 		examples = examples[:4]
 	}
 	for _, x := range examples {

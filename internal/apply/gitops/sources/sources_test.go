@@ -13,6 +13,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/chart"
+	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -249,7 +250,7 @@ func TestHelm(t *testing.T) {
 			"prod/kustomization.yaml", "namespace: shop\nresources: [r.yaml]\nconfigurations: [names.yaml]\nconfigMapGenerator: [{name: v, files: [values.yaml=mine.yaml]}]\n",
 			"prod/names.yaml", "nameReference: [{kind: ConfigMap, version: v1, fieldSpecs: [{path: spec/valuesFrom/name, kind: HelmRelease}]}]\n"), diff: "prod/mine.yaml " + edited},
 	}
-	if testing.Short() {
+	if !tier.RunsE2E() {
 		examples = examples[:5]
 	}
 	for _, x := range examples {
@@ -306,7 +307,7 @@ func BenchmarkLargeCheckout(b *testing.B) {
 		}
 	}
 	b.Run("1000 Flux Kustomizations", run)
-	if testing.Short() {
+	if !tier.RunsE2E() {
 		return
 	}
 	for _, cluster := range []string{"prod", "test"} {

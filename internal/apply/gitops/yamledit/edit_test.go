@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 func TestSet(t *testing.T) {
@@ -123,7 +125,7 @@ func (l layout) file(cpu, memory string) (text string, document int, p Path) {
 
 func TestOnlyTheIntendedBytesChange(t *testing.T) {
 	layouts := 1500
-	if testing.Short() {
+	if !tier.RunsE2E() {
 		layouts = 300
 	}
 	for seed := range uint64(layouts) {
