@@ -13,7 +13,7 @@ shift
 GO=${GO:-go}
 module=github.com/plimsoll/plimsoll
 
-# These packages measure time or memory, so nothing else runs beside them.
+# These packages measure time or memory, so no other test may take their CPU.
 quiet='/(loadgen|loadgen/remote|internal/workload/local|test/e2e|test/e2e/kube|test/engine)$'
 # These packages have concurrent code and do not import Kubernetes, so the race detector is cheap for them.
 concurrent='/(loadgen(/.*)?|observer|internal/session/runner|internal/workload/local)$'
@@ -21,8 +21,11 @@ concurrent='/(loadgen(/.*)?|observer|internal/session/runner|internal/workload/l
 # The flags are those of `make build`, so that the build, the linters and the tests share what they compile.
 GOFLAGS="$("$GO" env GOFLAGS) -trimpath"
 export CGO_ENABLED=0 GOFLAGS
-# The compiler and the linker are faster with fewer collections. The tests do not get this setting.
+# The compiler, the linker and the simulations are faster with fewer garbage collections. A test that may measure memory
+# must not get this setting, so $launcher starts the test without it.
 export GOGC=400
+launcher='env -u GOGC'
+niceness=0
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -103,7 +106,7 @@ remember() {
   sed -unE 's|.*"Action":"pass","Package":"([^"]*)","Test":"([^"/]*)",.*|\1 \2|p' >>"$passed"
 }
 
-# go_test PACKAGES FLAG...: tests the packages, and adds their events to the file $events. The summary judges the events.
+# go_test PACKAGES FLAG...: tests the packages, and saves their events for the summary, which judges them.
 go_test() {
   local names=$1 left
   shift
@@ -115,8 +118,9 @@ go_test() {
   fi
   if ((left > package_minutes)); then left=$package_minutes; fi
   # shellcheck disable=SC2086 # each word of $names is a package
-  "$GO" test -json -vet=off -exec 'env -u GOGC' "-timeout=${left}m" "-run=${ONLY:-}" "$@" $names </dev/null |
-    tee -a "$events" >(progress) >(remember) |
+  nice -n "$niceness" "$GO" test -json -vet=off "-exec=$launcher" "-timeout=${left}m" "-run=${ONLY:-}" "$@" $names \
+    </dev/null |
+    tee "$(mktemp "$work/events-$phase-XXXXXX")" >(progress) >(remember) |
     "$gotestsum" --format=pkgname --format-icons=text --format-hide-empty-pkg --hide-summary=skipped \
       --raw-command -- cat | sed -u '/^DONE /d; /^$/d' || true
 }
@@ -129,41 +133,52 @@ run() {
   CGO_ENABLED=1 go_test "$(matching "$racing" <<<"$names")" "$@" -race
 }
 
-# run_alone tests one package. It uses no cached result, because Go's cache knows nothing of cgroups and clusters.
-run_alone() {
-  local ended
-  ended=$(awk -v package="$1" '$1 == package { print $2 }' "$passed" | paste -sd '|' -)
-  run "$1" -count=1 -parallel=4 "-skip=^($ended)\$"
+# run_first_tier runs all packages at once. The quiet packages mostly wait, and the others get only the CPU that is left.
+# Go's cache of results knows nothing of cgroups and clusters, so the quiet packages always run.
+run_first_tier() {
+  niceness=19 launcher='env' run "$(others "$quiet" <<<"$packages")" -p=3 &
+  run "$(matching "$quiet" <<<"$packages")" -p=2 -count=1
+  wait $!
+}
+
+# run_later_tier runs the packages that need no quiet machine together, and then each quiet package alone.
+run_later_tier() {
+  local together beside='' package ended
+  if [ -n "${BESIDE:-}" ]; then
+    nice bash -c "$BESIDE" >"$work/beside" 2>&1 &
+    beside=$!
+  fi
+  # The packages below test/ mostly wait for other programs. They begin first, and the other tests fill their pauses.
+  together=$(others "$quiet" <<<"$packages")
+  run "$(matching /test/ <<<"$together" && others /test/ <<<"$together")" -p=4 -count=1
+  if [ -n "$beside" ]; then
+    wait "$beside" || failures+=("$BESIDE")
+    echo "=== $BESIDE"
+    cat "$work/beside"
+  fi
+  for package in $(matching "$quiet" <<<"$packages"); do
+    ended=$(awk -v package="$package" '$1 == package { print $2 }' "$passed" | paste -sd '|' -)
+    run "$package" -count=1 -parallel=4 "-skip=^($ended)\$"
+  done
+}
+
+# try_again gives a second try to the failed tests that measure time.
+try_again() {
+  local package name
+  "$work/summary" -second-tries "$work"/events-* >"$work/again"
+  phase=2
+  while read -r package name; do ONLY="^$name\$" run "$package" -count=1 -parallel=4; done <"$work/again"
 }
 
 prepare "$@"
 echo "The tests begin after $((SECONDS / 60)) min $((SECONDS % 60)) s."
-events=$work/events
-touch "$events"
+phase=1 # the files of events are read in the order of their names
+touch "$work/events-0"
+if [ "$target" = test ]; then run_first_tier; else run_later_tier; fi
+if [ "${CI:-}" = true ]; then try_again; fi
 
-beside=
-if [ -n "${BESIDE:-}" ]; then
-  nice bash -c "$BESIDE" >"$work/beside" 2>&1 &
-  beside=$!
-fi
-# The packages below test/ mostly wait for other programs. They begin first, and the other tests fill their pauses.
-together=$(others "$quiet" <<<"$packages")
-run "$(matching /test/ <<<"$together" && others /test/ <<<"$together")" -p=4
-if [ -n "$beside" ]; then
-  wait "$beside" || failures+=("$BESIDE")
-  echo "=== $BESIDE"
-  cat "$work/beside"
-fi
-
-for package in $(matching "$quiet" <<<"$packages"); do run_alone "$package"; done
-
-if [ "${CI:-}" = true ]; then
-  "$work/summary" -second-tries "$events" >"$work/again"
-  while read -r package name; do ONLY="^$name\$" run "$package" -count=1 -parallel=4; done <"$work/again"
-fi
-
-if [ -n "${EVENTS:-}" ]; then cp "$events" "$EVENTS"; fi
+if [ -n "${EVENTS:-}" ]; then cat "$work"/events-* >"$EVENTS"; fi
 for failure in ${failures[@]+"${failures[@]}"}; do echo "FAILED: $failure, see above"; done
 echo "make $target took $((SECONDS / 60)) min $((SECONDS % 60)) s."
-"$work/summary" -packages "$packages" "$events"
+"$work/summary" -packages "$packages" "$work"/events-*
 [ ${#failures[@]} = 0 ]
