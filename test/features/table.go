@@ -64,8 +64,10 @@ func requests() []Feature {
 	}, {
 		Name: "query", Text: "an SLO on a Prometheus query", Flags: []string{"--max-time", "150s"},
 		scenario: "kind: soak, rate: 5/s, for: 63s",
-		slo:      "{query: vector(1), below: 2}",
-		cells:    map[Place]Cell{Operator: refused("has no Prometheus")},
+		// Without an SLO on the response time, a lag of 1 ms in the load generator would already spoil the trial.
+		slo:    "{query: vector(1), below: 2}, p50 < 3s",
+		prints: "vector(1)",
+		cells:  map[Place]Cell{Operator: refused("has no Prometheus")},
 	}}
 }
 
