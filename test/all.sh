@@ -133,7 +133,7 @@ run() {
   CGO_ENABLED=1 go_test "$(matching "$racing" <<<"$names")" "$@" -race
 }
 
-# run_first_tier runs all packages at once. The quiet packages mostly wait, and the others get only the CPU that is left.
+# run_first_tier runs all packages at once. The quiet packages mostly wait, and the others get the CPU that is left.
 # Go's cache of results knows nothing of cgroups and clusters, so the quiet packages always run.
 run_first_tier() {
   niceness=19 launcher='env' run "$(others "$quiet" <<<"$packages")" -p=3 &

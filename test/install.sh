@@ -1,5 +1,5 @@
 #!/bin/bash
-# install.sh TARGET: installs the programs that the tests of `make integration` or `make e2e` start. It starts no server.
+# install.sh TARGET: installs the programs for the tests of `make integration` or `make e2e`. It starts no server.
 # A program that can't be installed does not end the run: its tests skip, and CI fails because of that skip.
 set -uo pipefail
 export PATH=$PATH:/usr/sbin

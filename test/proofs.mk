@@ -84,7 +84,8 @@ e2e: ## Behaviour: all tests pass, also the slow ones on a cluster (test/kube); 
 	@GO='$(GO)' test/all.sh e2e $(PACKAGES)
 
 e2e-engine: build ## Behaviour: images and Compose files work on Docker, or ENGINE=podman; as root, or VM=1
-	PLIMSOLL_BIN='$(CURDIR)/bin/plimsoll' $(if $(VM),test/engine/vm.sh) $(GO) test -count=1 -v -timeout 60m -run '$(or $(ONLY),.)' ./test/engine -args -kills=20 -seed=$(or $(SEED),1)
+	PLIMSOLL_BIN='$(CURDIR)/bin/plimsoll' $(if $(VM),test/engine/vm.sh) $(GO) test -count=1 -v -timeout 60m \
+	  -run '$(or $(ONLY),.)' ./test/engine -args -kills=20 -seed=$(or $(SEED),1)
 
 e2e-v2: build ## Behaviour: check, tune and capacity work on a node with systemd and cgroup v2, in a VM
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs vm-needs; fi
@@ -141,7 +142,8 @@ learned: build ## Values: traffic from logs, /metrics and Prometheus gives value
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
 	@$(call install,radicale httpbin prometheus)
 	@test/oracle/services/httpbin/install.sh metrics
-	$(GO) test -count=1 -v -timeout 2h -parallel 3 -run TestLearned ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/learned' -services='$(SERVICES)' -hold=4m
+	$(GO) test -count=1 -v -timeout 2h -parallel 3 -run TestLearned ./test/oracle/pods \
+	  -args -state='$(CURDIR)/.cache/oracle/learned' -services='$(SERVICES)' -hold=4m
 
 # Stages that have ended are kept in .cache/oracle/ordinary/APP.json: remove a file to tune its application again.
 # up.sh gets only those that are not tuned yet, because it would undo what was applied. PROVE has more flags.
@@ -180,7 +182,8 @@ compare: build ## Values: whose values survive five test cases, or DAYS=3,6: our
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
 	@$(call install,$(if $(filter 9,$(DAYS)),,nodejs httpbin caddy radicale webdis))
 	@test/oracle/services/quiet-install.sh prometheus prometheus && $(call install_apps,mariadb wordpress)
-	$(GO) test -count=1 -v -timeout 12h -parallel 25 -run TestCompare ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/compare' -days='$(DAYS)' -hold=3m
+	$(GO) test -count=1 -v -timeout 12h -parallel 25 -run TestCompare ./test/oracle/pods \
+	  -args -state='$(CURDIR)/.cache/oracle/compare' -days='$(DAYS)' -hold=3m
 
 # Steps that have ended are kept in .cache/oracle/releases/SERVICE: remove a folder to run its step again.
 releases: build ## Values: new services, releases and launches are tested before a deploy, or CASES=N1,R2; hours

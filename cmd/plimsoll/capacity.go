@@ -42,7 +42,8 @@ Exits 1 if even the lowest rate fails, and 3 if the capacity could not be measur
   plimsoll capacity http://127.0.0.1:8080/ --max-rate 1000/s`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, _ []string) error {
-			err := cmp.Or(o.complete(&config.Config), parseRate("--max-rate", maxRate, &config.MaxRate), parseRate("--peak", peak, &config.Peak))
+			err := cmp.Or(o.complete(&config.Config), parseRate("--max-rate", maxRate, &config.MaxRate),
+				parseRate("--peak", peak, &config.Peak))
 			if err != nil {
 				return err
 			}

@@ -40,7 +40,8 @@ Exits 1 if the Pods can't reach the peak together, and 3 if no answer was confir
   plimsoll envelope -f scenarios.yaml --cpu 250m,500m,1 --max-replicas 4`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, _ []string) error {
-			err := cmp.Or(o.complete(&config.Config), parseRate("--peak", peak, &plan.Peak), parseRate("--max-rate", maxRate, &plan.MaxRate),
+			err := cmp.Or(o.complete(&config.Config), parseRate("--peak", peak, &plan.Peak),
+				parseRate("--max-rate", maxRate, &plan.MaxRate),
 				parseHeadroom(headroom, &plan.Headroom), parseSizes(sizes, &plan.CPUs))
 			if err != nil {
 				return err

@@ -44,7 +44,8 @@ func (a *app) takeFleets(c *cobra.Command, o *sessionOptions, each *session.Conf
 		f.BoolVarP(&config.AllNamespaces, "all-namespaces", "A", false, "test the workloads of all namespaces")
 	}
 	c.RunE = func(c *cobra.Command, args []string) error {
-		named := slices.DeleteFunc(lists.AppendNew([]string{each.File}, args...), func(name string) bool { return name == "" })
+		named := lists.AppendNew([]string{each.File}, args...)
+		named = slices.DeleteFunc(named, func(name string) bool { return name == "" })
 		config.Resume, _ = f.GetBool("resume") // it exists
 		oneRun := each.Docker.Given() || f.Changed("entry") || f.Changed("keep")
 		if config.AllNamespaces && (oneRun || f.Changed("namespace")) {

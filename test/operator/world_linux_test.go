@@ -92,8 +92,8 @@ func (w *world) run(args ...string) string {
 	return out
 }
 
-// awaitKinds returns when the API server serves every CRD. "kubectl wait" fails at once on a CRD that is too new to have
-// conditions, so the command is repeated.
+// awaitKinds returns when the API server serves every CRD. "kubectl wait" fails at once on a CRD that is too new to
+// have conditions, so the command is repeated.
 func (w *world) awaitKinds() {
 	w.Helper()
 	w.await(func() string {

@@ -7,6 +7,7 @@
 // the whole namespace has to be what it was before, in every object: see snapshot. Where the search was killed or gave
 // up, `plimsoll restore` or the next search has to get there.
 //
-// `make restore` plays every case, `make integration` a random sample. The harness is tested by programs that play plimsoll and
+// `make restore` plays every case, `make integration` a random sample.
+// The harness is tested by programs that play plimsoll and
 // do it wrong, each in another way; it has to find every one.
 package restore

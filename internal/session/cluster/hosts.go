@@ -50,7 +50,7 @@ func (c Config) checkHosts(t deployed.Target, hosts []deployed.Host) error {
 		return nil
 	}
 	err := fmt.Errorf("nothing was created, because a copy of %s in namespace %s could reach another environment:\n"+
-		"  %s\nName manifests for namespace %s, or replace these settings with workload.copy_patch",
+		"  %s\nGive the manifests or Helm values for namespace %s, or replace these settings with workload.copy_patch",
 		t, t.Namespace, strings.Join(lines, "\n  "), t.Namespace)
 	return fault.WithRemedy(fault.BadInput(err), fault.Allow("if the copy may use them,", strings.Join(words, ",")))
 }

@@ -17,6 +17,14 @@ import (
 	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
+// savedTraffic is a scenario file with the path and the rate of the README's first test.
+const savedTraffic = `version: 1
+workload: {kind: kubernetes, object: deploy/web, port: 8080, containers: [{name: app}]}
+traffic: {hits: [{name: orders, path: /orders}]}
+scenarios: [{name: peak, kind: soak, rate: 50/s, for: auto}]
+slos: [p95 < 300ms]
+`
+
 // commandsOfREADME returns the arguments of each command in the README's section "Test before you deploy".
 func commandsOfREADME(t *testing.T) []string {
 	t.Helper()
@@ -53,15 +61,21 @@ func TestCommandsOfTheREADME(t *testing.T) {
 	}
 	for _, line := range commandsOfREADME(t) {
 		arguments := strings.Fields(strings.ReplaceAll(line, "registry.example.com", address))
+		want := address + "/plimsoll"
 		if arguments[0] != "image" {
 			arguments = append(arguments, "--dry-run", "server")
+			want = "the cluster would accept these changes"
 		}
 		command := exec.CommandContext(t.Context(), built.Program(t, "cmd/plimsoll"), arguments...)
 		command.Dir = s.dir
 		command.Env = environment
 		printed, err := command.CombinedOutput()
-		if err != nil || !strings.Contains(string(printed), address+"/plimsoll") {
-			t.Errorf("plimsoll %s: %v; want exit code 0, and the pushed image in:\n%s", line, err, printed)
+		if err != nil || !strings.Contains(string(printed), want) {
+			t.Errorf("plimsoll %s: %v; want exit code 0 and %q:\n%s", line, err, want, printed)
+		}
+		// A real run saves its traffic for the next commands, and a dry run does not.
+		if strings.Contains(line, "--path") {
+			s.writeAll(t, map[string]string{"web.plimsoll.yaml": savedTraffic})
 		}
 	}
 }

@@ -67,7 +67,8 @@ func newUnreadySite(t *testing.T, object, manifests string) site {
 	c.Victim(t)
 	s := site{Cluster: c, ns: c.Namespace(t, nil), dir: t.TempDir(), object: object}
 	s.user = grant(t, c.Clients, s.ns, preflight.Read, preflight.Nodes, preflight.Tune, preflight.Copy, preflight.Load, preflight.Reader)
-	if strings.Contains(manifests, "kind: VerticalPodAutoscaler") && tier.RunsE2E() { // earlier tiers have no VPA controllers
+	// The earlier tiers have a VPA's object without its controllers.
+	if strings.Contains(manifests, "kind: VerticalPodAutoscaler") && tier.RunsE2E() {
 		c.AwaitVPA(t)
 	}
 	c.Apply(t, s.ns, manifests)
