@@ -4,7 +4,7 @@
 #   GO       the go command
 #   ONLY     a regular expression of the tests to run
 #   MINUTES  the time after which no test goes on
-#   BESIDE   a command that runs beside the tests that need no quiet machine, such as "make lint"
+#   BESIDE   a command that runs beside the tests, such as "make lint"; `make e2e` does not take it
 #   RESUME   if "yes", `make e2e` leaves out the slow tests that have passed at this commit
 #   EVENTS   a file in which the events of `go test -json` are kept
 set -euo pipefail
@@ -14,7 +14,7 @@ GO=${GO:-go}
 module=github.com/plimsoll/plimsoll
 
 # These packages measure time or memory, so no other test may take their CPU.
-quiet='/(loadgen|loadgen/remote|internal/workload/local|test/e2e|test/e2e/kube|test/engine)$'
+quiet='/(loadgen|loadgen/remote|internal/workload/local|test/e2e|test/e2e/kube|test/engine|test/kill)$'
 # These packages have concurrent code and do not import Kubernetes, so the race detector is cheap for them.
 concurrent='/(loadgen(/.*)?|observer|internal/session/runner|internal/workload/local)$'
 
@@ -50,7 +50,7 @@ integration)
 e2e)
   minutes=270
   package_minutes=180
-  quiet="$quiet|/test/(docs|kill|restore)\$" # in this tier they run whole searches
+  quiet="$quiet|/test/(docs|restore)\$" # in this tier they run whole searches
   ;;
 race)
   PLIMSOLL_TIER='test'
@@ -133,33 +133,49 @@ run() {
   CGO_ENABLED=1 go_test "$(matching "$racing" <<<"$names")" "$@" -race
 }
 
-# run_first_tier runs all packages at once. The quiet packages mostly wait, and the others get the CPU that is left.
-# Go's cache of results knows nothing of cgroups and clusters, so the quiet packages always run.
-run_first_tier() {
-  niceness=19 launcher='env' run "$(others "$quiet" <<<"$packages")" -p=3 &
-  run "$(matching "$quiet" <<<"$packages")" -p=2 -count=1
-  wait $!
+# run_together tests the packages that need no quiet machine. The packages below test/ mostly wait for other programs,
+# so they begin first, and the other tests fill their pauses.
+run_together() {
+  local together
+  together=$(others "$quiet" <<<"$packages")
+  run "$(matching /test/ <<<"$together" && others /test/ <<<"$together")" "$@"
 }
 
-# run_later_tier runs the packages that need no quiet machine together, and then each quiet package alone.
-run_later_tier() {
-  local together beside='' package ended
+# run_in_turn tests the packages on its input one after another. Go's cache of results knows nothing of cgroups and
+# clusters, so these packages always run.
+run_in_turn() {
+  local package ended
+  while read -r package; do
+    ended=$(awk -v package="$package" '$1 == package { print $2 }' "$passed" | paste -sd '|' -)
+    run "$package" -count=1 -parallel=4 "-skip=^($ended)\$"
+  done
+}
+
+# run_side_by_side tests the quiet packages, which mostly wait, and gives all other work the CPU that is left. Plimsoll
+# takes work of the lowest priority for a busy machine only on a node of a cluster, so the cluster's tests come last.
+run_side_by_side() {
+  local beside='' rest load cluster='/test/e2e/kube$'
   if [ -n "${BESIDE:-}" ]; then
-    nice bash -c "$BESIDE" >"$work/beside" 2>&1 &
+    nice -n 19 bash -c "$BESIDE" >"$work/beside" 2>&1 &
     beside=$!
   fi
-  # The packages below test/ mostly wait for other programs. They begin first, and the other tests fill their pauses.
-  together=$(others "$quiet" <<<"$packages")
-  run "$(matching /test/ <<<"$together" && others /test/ <<<"$together")" -p=4 -count=1
+  if [ "$PLIMSOLL_TIER" = test ]; then
+    cluster='^$'
+    niceness=19 launcher='env' run_together -p=3 &
+  else
+    niceness=19 run_together -p=4 -count=1 &
+  fi
+  rest=$!
+  matching "$quiet" <<<"$packages" | matching /loadgen | run_in_turn &
+  load=$!
+  matching "$quiet" <<<"$packages" | others "/loadgen|$cluster" | run_in_turn
+  wait "$rest" "$load"
   if [ -n "$beside" ]; then
     wait "$beside" || failures+=("$BESIDE")
     echo "=== $BESIDE"
     cat "$work/beside"
   fi
-  for package in $(matching "$quiet" <<<"$packages"); do
-    ended=$(awk -v package="$package" '$1 == package { print $2 }' "$passed" | paste -sd '|' -)
-    run "$package" -count=1 -parallel=4 "-skip=^($ended)\$"
-  done
+  matching "$cluster" <<<"$packages" | run_in_turn
 }
 
 # try_again gives a second try to the failed tests that measure time.
@@ -174,7 +190,12 @@ prepare "$@"
 echo "The tests begin after $((SECONDS / 60)) min $((SECONDS % 60)) s."
 phase=1 # the files of events are read in the order of their names
 touch "$work/events-0"
-if [ "$target" = test ]; then run_first_tier; else run_later_tier; fi
+if [ "$target" = e2e ]; then
+  run_together -p=4 -count=1
+  matching "$quiet" <<<"$packages" | run_in_turn
+else
+  run_side_by_side
+fi
 if [ "${CI:-}" = true ]; then try_again; fi
 
 if [ -n "${EVENTS:-}" ]; then cat "$work"/events-* >"$EVENTS"; fi

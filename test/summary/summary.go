@@ -71,10 +71,6 @@ func (s summary) failures() []string {
 // text returns the summary. The last line has the numbers of tests, with their subtests.
 func (s summary) text() string {
 	skips, leftTo := s.skips()
-	var skipLines []string
-	for _, id := range skips {
-		skipLines = append(skipLines, fmt.Sprintf("%s: %s", id, s.run.of[id].reason()))
-	}
 	var secondTries []string
 	for _, id := range slices.Concat(s.run.tests(passed), skips) {
 		if s.run.of[id].failedBefore {
@@ -83,11 +79,33 @@ func (s summary) text() string {
 	}
 	return section("The slowest tests", s.slowest()) +
 		section("Failed at the first try", secondTries) +
-		section("Skipped on this machine", skipLines) +
+		section("Skipped on this machine", s.skipLines(skips)) +
 		section("Left out, and what runs them", leftOutLines(leftTo)) +
 		section("FAILED", s.failures()) +
 		fmt.Sprintf("\n%d passed, %d failed, %d skipped\n",
 			len(s.run.tests(passed)), len(s.run.tests(failed)), len(skips))
+}
+
+// skipLines returns a line for each reason of a skip, with the first test that gave the reason.
+func (s summary) skipLines(skips []testID) []string {
+	var reasons []string
+	tests := map[string][]testID{}
+	for _, id := range skips {
+		reason := s.run.of[id].reason()
+		if tests[reason] == nil {
+			reasons = append(reasons, reason)
+		}
+		tests[reason] = append(tests[reason], id)
+	}
+	var lines []string
+	for _, reason := range reasons {
+		who := tests[reason][0].String()
+		if more := len(tests[reason]) - 1; more > 0 {
+			who += fmt.Sprintf(" and %d more", more)
+		}
+		lines = append(lines, who+": "+reason)
+	}
+	return lines
 }
 
 // slowest returns a line for each of the five top-level tests that took longest.

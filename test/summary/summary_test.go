@@ -107,11 +107,12 @@ func TestOnlyATestThatMeasuresTimeGetsASecondTry(t *testing.T) {
 
 func TestTheSummaryNamesSecondTriesAndLaterTiers(t *testing.T) {
 	s := summaryOf(t, events("TestLatency", failed, "")+skip("TestCluster", tier.LeftOut+"make integration")+
+		skip("TestDotNet/a", "no dotnet")+skip("TestDotNet/b", "no dotnet")+
 		skip("TestHold", tier.LeftOut+"make hold")+events("", failed, "FAIL\n")+
 		events("TestLatency", passed, "")+events("", passed, "PASS\n"))
 	for _, want := range []string{
 		"Failed at the first try\nweb TestLatency\n", "1  make integration", "1  make proofs",
-		"\n1 passed, 0 failed, 0 skipped\n",
+		"web TestDotNet/a and 1 more: no dotnet\n", "\n1 passed, 0 failed, 2 skipped\n",
 	} {
 		if !strings.Contains(s.text(), want) || len(s.failures()) > 0 {
 			t.Errorf("want %q and no failure:\n%s", want, s.text())
