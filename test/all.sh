@@ -25,7 +25,8 @@ export CGO_ENABLED=0 GOFLAGS
 # must not get this setting, so $launcher starts the test without it.
 export GOGC=400
 launcher='env -u GOGC'
-niceness=0
+priority='env' # or test/low-priority.sh
+export PARENT=$$
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -118,7 +119,7 @@ go_test() {
   fi
   if ((left > package_minutes)); then left=$package_minutes; fi
   # shellcheck disable=SC2086 # each word of $names is a package
-  nice -n "$niceness" "$GO" test -json -vet=off "-exec=$launcher" "-timeout=${left}m" "-run=${ONLY:-}" "$@" $names \
+  "$priority" "$GO" test -json -vet=off "-exec=$launcher" "-timeout=${left}m" "-run=${ONLY:-}" "$@" $names \
     </dev/null |
     tee "$(mktemp "$work/events-$phase-XXXXXX")" >(progress) >(remember) |
     "$gotestsum" --format=pkgname --format-icons=text --format-hide-empty-pkg --hide-summary=skipped \
@@ -152,18 +153,18 @@ run_in_turn() {
 }
 
 # run_side_by_side tests the quiet packages, which mostly wait, and gives all other work the CPU that is left. Plimsoll
-# takes work of the lowest priority for a busy machine only on a node of a cluster, so the cluster's tests come last.
+# takes a node of a cluster for busy whatever the priority of its work, so the cluster's tests come last.
 run_side_by_side() {
   local beside='' rest load cluster='/test/e2e/kube$'
   if [ -n "${BESIDE:-}" ]; then
-    nice -n 19 bash -c "$BESIDE" >"$work/beside" 2>&1 &
+    test/low-priority.sh bash -c "$BESIDE" >"$work/beside" 2>&1 &
     beside=$!
   fi
   if [ "$PLIMSOLL_TIER" = test ]; then
     cluster='^$'
-    niceness=19 launcher='env' run_together -p=3 &
+    priority=test/low-priority.sh launcher='env' run_together -p=3 &
   else
-    niceness=19 run_together -p=4 -count=1 &
+    priority=test/low-priority.sh run_together -p=4 -count=1 &
   fi
   rest=$!
   matching "$quiet" <<<"$packages" | matching /loadgen | run_in_turn &

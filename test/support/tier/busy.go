@@ -46,6 +46,8 @@ type machine struct {
 	load float64
 	// ticks of all CPUs since the boot, and those that the host of a virtual machine gave to others.
 	ticks, stolen float64
+	// worked are the ticks in which processes ran their own code, and nice are those of them with a low priority.
+	worked, nice float64
 }
 
 var atStart = readMachine()
@@ -59,8 +61,10 @@ func (m machine) busySince(start machine, cores int) (seen string, busy bool) {
 		return "/proc can't be read", false
 	}
 	steal := (m.stolen - start.stolen) / max(m.ticks-start.ticks, 1)
-	seen = fmt.Sprintf("a load of %.1f on %d cores, and %.1f%% of CPU steal", m.load, cores, 100*steal)
-	return seen, m.load >= busyLoad*float64(cores) || steal >= busySteal
+	// Work with a low priority takes no CPU from a test, and test/all.sh runs most of the suite that way.
+	load := m.load * (1 - (m.nice-start.nice)/max(m.worked-start.worked, 1))
+	seen = fmt.Sprintf("a load of %.1f on %d cores, and %.1f%% of CPU steal", load, cores, 100*steal)
+	return seen, load >= busyLoad*float64(cores) || steal >= busySteal
 }
 
 func readMachine() (m machine) {
@@ -70,6 +74,8 @@ func readMachine() (m machine) {
 		return machine{}
 	}
 	m.ticks = user + nice + system + idle + wait + irq + softIRQ + m.stolen
+	m.worked = user + nice
+	m.nice = nice
 	return m
 }
 

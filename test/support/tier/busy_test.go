@@ -26,11 +26,12 @@ func TestOnlyABusyMachineExcusesACheck(t *testing.T) {
 func TestTheKernelHasToAgree(t *testing.T) {
 	start := machine{ticks: 1000, stolen: 500}
 	for now, want := range map[machine]bool{
-		{load: 0.8, ticks: 2000, stolen: 505}: false,
-		{load: 3.0, ticks: 2000, stolen: 505}: false,
-		{load: 4.5, ticks: 2000, stolen: 505}: true,
-		{load: 0.8, ticks: 2000, stolen: 600}: true,
-		{}:                                    false,
+		{load: 0.8, ticks: 2000, stolen: 505}:                         false,
+		{load: 3.0, ticks: 2000, stolen: 505}:                         false,
+		{load: 4.5, ticks: 2000, stolen: 505}:                         true,
+		{load: 0.8, ticks: 2000, stolen: 600}:                         true,
+		{load: 8.0, ticks: 2000, stolen: 505, worked: 800, nice: 600}: false, // 8 × (1 − 600/800) = 2
+		{}: false,
 	} {
 		if seen, busy := now.busySince(start, 2); busy != want {
 			t.Errorf("%s: busy is %v", seen, busy)
