@@ -22,7 +22,7 @@ concurrent='/(loadgen(/.*)?|observer|internal/session/runner|internal/workload/l
 GOFLAGS="$("$GO" env GOFLAGS) -trimpath"
 export CGO_ENABLED=0 GOFLAGS
 # The compiler, the linker and the simulations are faster with fewer garbage collections. A test that may measure memory
-# must not get this setting, so $launcher starts the test without it.
+# must not get this setting, so $launcher starts the test without it. Go caches no result of a test with a launcher.
 export GOGC=400
 launcher='env -u GOGC'
 priority='env' # or test/low-priority.sh
@@ -162,7 +162,7 @@ run_side_by_side() {
   fi
   if [ "$PLIMSOLL_TIER" = test ]; then
     cluster='^$'
-    priority=test/low-priority.sh launcher='env' run_together -p=3 &
+    priority=test/low-priority.sh launcher='' run_together -p=3 &
   else
     priority=test/low-priority.sh run_together -p=4 -count=1 &
   fi
