@@ -152,10 +152,21 @@ run_in_turn() {
   done
 }
 
+# compile FLAG...: compiles the tests of the packages on its input. go test reports the errors later.
+compile() {
+  local names
+  names=$(cat)
+  # shellcheck disable=SC2086 # each word of $names is a package
+  if [ -n "$names" ]; then "$GO" list -export -deps -test "$@" $names >/dev/null 2>&1 || true; fi
+}
+
 # run_side_by_side tests the quiet packages, which mostly wait, and gives all other work the CPU that is left. Plimsoll
 # takes a node of a cluster for busy whatever the priority of its work, so the cluster's tests come last.
 run_side_by_side() {
   local beside='' rest load cluster='/test/e2e/kube$'
+  # With an empty cache, a compiler of normal priority would starve the tests of low priority for minutes.
+  matching "$quiet" <<<"$packages" | others "$racing" | compile
+  matching "$quiet" <<<"$packages" | matching "$racing" | CGO_ENABLED=1 compile -race
   if [ -n "${BESIDE:-}" ]; then
     test/low-priority.sh bash -c "$BESIDE" >"$work/beside" 2>&1 &
     beside=$!

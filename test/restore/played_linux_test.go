@@ -84,7 +84,8 @@ func play(args []string, defect string) int {
 		return 2
 	}
 	p := played{client: dynamic.NewForConfigOrDie(rest), namespace: config.Contexts["c"].Namespace, defect: defect, out: os.Stdout, was: map[string]any{}}
-	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+	// No case waits for this deadline. It is long because other tests may take most of the CPU.
+	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
 	defer cancel()
 	if args[0] == "tune" {
 		return p.tune(ctx)
