@@ -11,6 +11,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/sizing/choices"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -102,23 +103,6 @@ func useFromEngine(r Run) []document.Step {
 	}
 	report := cmp.Or(r.Saved.Folder, path.Join(cmp.Or(r.Saved.Directory, "plimsoll-report"), "report.json"))
 	tune := "plimsoll tune " + shell.Word("deploy/"+r.File.Workload.Name) + shell.Flag("--from", report)
-	return append(steps, command(tune+memoryFlags(r), "confirms them in a cluster; add --path and --rate")...)
-}
-
-// memoryFlags carry the choices of this search to one that has another scenario file.
-func memoryFlags(r Run) (flags string) {
-	t := r.Goal.Tuning
-	if t.MemoryLimit == scenarios.LowestLimit {
-		flags += " --memory-limit lowest"
-	}
-	if t.PileUp == (scenarios.PileUp{}) { // an earlier version, or no requests wait
-		return flags
-	}
-	if t.PileUp.Stall != scenarios.DefaultPileUp().Stall {
-		flags += fmt.Sprintf(" --stall %v", t.PileUp.Stall)
-	}
-	if t.PileUp.Requests == 0 {
-		flags += " --pile-up=false"
-	}
-	return flags
+	tune += choices.Of(r.Goal.Tuning).String() // the search in the cluster has another scenario file
+	return append(steps, command(tune, "confirms them in a cluster; add --path and --rate")...)
 }

@@ -46,7 +46,7 @@ func newDraft() *draft {
 			Version:  1,
 			Workload: defaultWorkload(),
 			Traffic:  defaultTraffic(),
-			Tuning:   defaultTuning(),
+			Tuning:   DefaultTuning(),
 		},
 		tuning: tuningDraft{
 			limits: []string{"cpu", "memory"},

@@ -49,7 +49,7 @@ func initCommand(text string, command []string, directory string) []byte {
 // fill replaces each @KEY@ of text in one pass, so that values are not searched for keys. Values must be YAML:
 // strconv.Quote escapes as YAML's double quotes do.
 func fill(text string, pairs ...string) []byte {
-	headroom := defaultTuning().Headroom
+	headroom := DefaultTuning().Headroom
 	pairs = append(pairs, "HEADROOM_CPU", percentText(headroom.CPU), "HEADROOM_MEMORY", percentText(headroom.Memory))
 	for i := 0; i < len(pairs); i += 2 {
 		pairs[i] = "@" + pairs[i] + "@"

@@ -71,6 +71,8 @@ type Tuning struct {
 	// MemoryLimit and PileUp are absent in the results of earlier versions.
 	MemoryLimit MemoryLimit `json:"memory_limit,omitempty"`
 	PileUp      PileUp      `json:"pile_up,omitzero"`
+	// RaiseOnly is true if no request and no limit may fall below today's value. Only a flag sets it.
+	RaiseOnly bool `json:"raise_only,omitempty"`
 	// MaxTrials includes the confirming soak, MaxTime all trials; both > 0.
 	MaxTrials int           `json:"max_trials"`
 	MaxTime   time.Duration `json:"max_time_ns"`
@@ -93,7 +95,8 @@ type Headroom struct {
 // DefaultHeadroom is that of a file that names none.
 func DefaultHeadroom() Headroom { return Headroom{CPU: 0.2, Memory: 0.2} }
 
-func defaultTuning() Tuning {
+// DefaultTuning returns the tuning of a scenario file that has no such section.
+func DefaultTuning() Tuning {
 	return Tuning{
 		Start: Ample, QoS: Burstable, CPURequest: WarmUsage, MemoryLimit: KeepLimit, PileUp: DefaultPileUp(),
 		MaxTrials: 24, MaxTime: 30 * time.Minute, Headroom: DefaultHeadroom(), Prices: DefaultPrices(),

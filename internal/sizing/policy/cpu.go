@@ -38,6 +38,9 @@ func (c container) cpuSizes() Sizes {
 	case NeedsQuota(c.goal, c.Container) || c.staysWithoutCPULimit():
 		tested := c.withoutOwner().testedCPU(cpuRequest)
 		return Sizes{Request: c.testedCPU(cpuRequest), Limit: c.burstLimit(float64(tested.Amount)), Tested: tested}
+	case c.raisesOnly() && !IsGuaranteed(c.goal): // the request need not rise to a limit that is only kept
+		tested := c.withoutOwner().testedCPU(cpuRequest)
+		return Sizes{Request: c.testedCPU(cpuRequest), Limit: c.testedCPU(cpuRequestAndLimit), Tested: tested}
 	}
 	return c.equalCPUSizes("the same as the limit")
 }
@@ -50,10 +53,11 @@ func (c container) equalCPUSizes(why string) Sizes {
 }
 
 // staysWithoutCPULimit reports whether a container that has no CPU limit today should get none, because the evidence is
-// too weak to choose a safe limit. It returns false if the Pod has to be Guaranteed, which requires a limit.
+// too weak to choose a safe limit, or because nothing may be lowered. It returns false if the Pod has to be Guaranteed,
+// which requires a limit.
 func (c container) staysWithoutCPULimit() bool {
 	unknown := c.Production.RequestGap != "" || c.testProvesTooLittle() || c.WhyKept != ""
-	return unknown && c.goal.Before.Limit(c.Limit) == 0 && !IsGuaranteed(c.goal)
+	return (unknown || c.raisesOnly()) && c.goal.Before.Limit(c.Limit) == 0 && !IsGuaranteed(c.goal)
 }
 
 // testedCPU returns the CPU request or limit, as s says, that follows from load tests under different CPU limits. The

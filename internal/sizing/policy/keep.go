@@ -41,6 +41,9 @@ func reasons() []reason {
 		{of: memoryLimit, why: draft.memoryLimitIsFree, amount: draft.freeMemoryLimit},
 		{of: cpuLimit, why: draft.cpuLimitIsFree, amount: draft.freeCPULimit},
 
+		// The user wants nothing lowered.
+		{of: requests | memoryLimit | cpuLimit, why: draft.runOnlyRaises, amount: draft.todaysValue},
+
 		// The usage is not known, or the caller has a reason of its own.
 		{of: cpuRequest | memoryRequest, why: draft.historyShowsNoUsage, unchanged: true},
 		{of: memoryRequest, why: draft.nothingShowsAFirstRequest, unchanged: true},

@@ -173,6 +173,31 @@ func (d draft) cpuLimitIsFree() string {
 // kept when a lower limit would save no money.
 func (d draft) freeCPULimit() int64 { return d.goal.Steps.Down(trial.CPU, d.todaysBurstLimit()) }
 
+// runOnlyRaises returns a reason not to lower today's request or limit if the user has passed --raise-only, and ""
+// otherwise.
+func (d draft) runOnlyRaises() string { return when(d.raisesOnly(), notLowered+"--raise-only") }
+
+// raisesOnly reports whether the run may only raise the values of this resource. A new service that sets neither a
+// request nor a limit still gets both.
+func (c container) raisesOnly() bool {
+	isUndeployed := c.goal.Release != nil && !c.goal.Release.Deployed
+	hasValues := c.goal.Before.Request(c.Limit) > 0 || c.goal.Before.Limit(c.Limit) > 0
+	return c.goal.Tuning.RaiseOnly && (hasValues || !isUndeployed)
+}
+
+// todaysValue returns what the container has today for the setting in d, whatever QoS class the result is to have.
+func (d draft) todaysValue() int64 {
+	switch d.setting {
+	case cpuRequest, memoryRequest:
+		return cmp.Or(d.goal.Before.Request(d.Limit), d.limitInManifest())
+	case cpuRequestAndLimit:
+		return d.todaysRequest()
+	case cpuLimit:
+		return cmp.Or(d.limitInManifest(), d.freeCPULimit())
+	}
+	return d.todaysLimit()
+}
+
 // historyShowsNoUsage returns a reason to leave a request unchanged if no load test has run and production's usage is
 // not known either. Otherwise it returns "".
 func (d draft) historyShowsNoUsage() string {

@@ -48,7 +48,8 @@ func (c container) testedMemoryRequest(limit int64) Value {
 func (c container) whyRequestEqualsLimit(limit int64) string {
 	isJob := c.goal.Job != nil
 	isTodaysLimit := limit == c.goal.Before.Limit(c.Limit)
-	limitWasKept := c.WhyKept != "" && isTodaysLimit
+	mayStayBelow := c.raisesOnly() && !memoryIsEqual(c.goal, c.Container)
+	limitWasKept := (c.WhyKept != "" || mayStayBelow) && isTodaysLimit
 	jobIsUnmeasured := isJob && c.Production.RequestGap != "" && isTodaysLimit
 	switch {
 	case limit == 0, c.requestCoversAJobsPeak(), limitWasKept, jobIsUnmeasured:

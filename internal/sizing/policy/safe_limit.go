@@ -45,6 +45,7 @@ func (c container) neededLimit() (limit Value, testAlone bool) {
 	c.Earlier = 0
 	c.WhyKept = ""
 	c.goal.Tuning.MemoryLimit = scenarios.LowestLimit
+	c.goal.Tuning.RaiseOnly = false
 	c.goal.Minimums = nil
 	return c.withoutOwner().memoryLimit(), testAlone
 }
