@@ -1,8 +1,6 @@
 package main
 
 import (
-	"slices"
-
 	"github.com/spf13/cobra"
 
 	"github.com/plimsoll/plimsoll/internal/session"
@@ -18,7 +16,7 @@ func (a *app) takeArguments(c *cobra.Command, o *sessionOptions, config *session
 		line := arguments.Line{
 			Command: command, Arguments: args, AfterDash: len(afterDash(c)), Files: config.Docker.Files, Stdin: a.In,
 			Selects:  f.Changed("selector") || f.Changed("all-namespaces"),
-			IsForOne: config.Release.Given() || (o != nil && slices.ContainsFunc(flagsForOneWorkload(), f.Changed)),
+			IsForOne: config.Release.Given() || (o != nil && arguments.FlagForOneWorkload(f.Changed) != ""),
 		}
 		if f.Changed("ci") {
 			line.Command = arguments.InitPipeline

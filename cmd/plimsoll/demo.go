@@ -7,6 +7,7 @@ import (
 
 	example "github.com/plimsoll/plimsoll"
 	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/demo"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 )
 
@@ -40,6 +41,6 @@ func (a *app) demo(ctx context.Context, o *sessionOptions, config *session.TuneC
 	}
 	a.resumeLine = "plimsoll demo" // it begins anew
 	return a.runSession(o, &config.Config, func(listen event.Listener) (*session.Result, error) {
-		return session.Demo(ctx, *config, a.ask, listen)
+		return demo.Run(ctx, *config, a.ask, listen)
 	})
 }

@@ -11,7 +11,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -68,8 +68,8 @@ func takeFile(args []string, file *string) ([]string, error) {
 	return args, nil
 }
 
-func (a *app) files() session.Files {
-	return session.Files{LookupEnv: a.lookupEnv, Stdin: a.In, Warn: a.notice}
+func (a *app) files() subject.Files {
+	return subject.Files{LookupEnv: a.lookupEnv, Stdin: a.In, Warn: a.notice}
 }
 
 // readFile is for the commands that need a service.

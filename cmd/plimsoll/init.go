@@ -17,6 +17,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/arguments"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/release"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/store/newfile"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -193,7 +194,7 @@ func (a *app) initText(ctx context.Context, config session.Config, isCommand boo
 	case isCommand:
 		return scenarios.InitCommand(args, wayBack(out)), nil
 	case config.Docker.Given():
-		return session.InitDocker(ctx, config, out, 0, a.notice)
+		return subject.InitDocker(ctx, config, out, 0, a.notice)
 	case len(args) == 1 && strings.Contains(args[0], "://"):
 		if err := scenarios.CheckURL(args[0]); err != nil {
 			return nil, usage(err)

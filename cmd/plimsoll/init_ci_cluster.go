@@ -75,7 +75,7 @@ func (a *app) releaseOfStage(ctx context.Context, c session.Config) (ci.Release,
 	if err != nil {
 		return r, fmt.Errorf("the pipeline needs the workload's manifests, so name their file or folder: %w", err)
 	}
-	r.Manifests = c.ManifestsOfWorkload()
+	r.Manifests = c.Next.Source
 	r.File = c.ScenarioFile()
 	r.Flags = flagsOfStage(c) // only the rendered chart shows all secret values of --set
 	return r, nil

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/session/arguments"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -29,7 +30,7 @@ type app struct {
 // run is the whole program: it runs the command in args and returns the exit code.
 func run(ctx context.Context, args []string, s streams, lookupEnv func(string) (string, bool)) int {
 	s = s.muted(lookupEnv)
-	a := &app{streams: s, lookupEnv: lookupEnv, args: args, resumeLine: resumeLine(args)}
+	a := &app{streams: s, lookupEnv: lookupEnv, args: args, resumeLine: arguments.ResumeLine(args)}
 	root := a.rootCommand()
 	root.SetArgs(append([]string{}, args...)) // nil would mean os.Args
 	root.SetIn(s.In)

@@ -17,6 +17,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/survey"
+	"github.com/plimsoll/plimsoll/internal/session/untested"
+	"github.com/plimsoll/plimsoll/internal/sizing/choices"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
@@ -27,7 +29,7 @@ type scanOptions struct {
 	session.Config
 	AllNamespaces, Exec bool
 	BeforeApply         bool
-	Output              string
+	Output, MemoryLimit string
 	Scope               survey.Scope
 }
 
@@ -68,7 +70,7 @@ metrics-server, throttling from the kubelets. If a permission is missing, scan s
 	o.Prometheus.Services = kubernetes.Services(o.Cluster.Kubectl)
 	f.Lookup("prometheus-url").Usage = "`address` of Prometheus, or svc/NAME.NAMESPACE:PORT" + foundPrometheusHelp
 	f.BoolVar(&o.Exec, "exec", false, "run cat in the live Pods, to read their memory peak from the kernel")
-	f.StringVar((*string)(&o.MemoryLimit), "memory-limit", "",
+	f.StringVar(&o.MemoryLimit, "memory-limit", "",
 		"`keep` memory limits, or lowest: lower and add them too, without a test (default: keep)")
 	f.BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "look in all namespaces")
 	f.StringVarP(&o.Scope.Selector, "selector", "l", "", "scan only the workloads with these `labels`, such as team=shop")
@@ -106,7 +108,8 @@ func (a *app) scan(ctx context.Context, o scanOptions) error {
 	if o.Output == "vpa" || o.Output == "name" { // these have no values
 		o.FindsPrometheus = false
 	}
-	flags := o.Prometheus.Flags() + o.MemoryFlags()
+	o.Choices = choices.Given{"memory-limit": o.MemoryLimit}
+	flags := o.Prometheus.Flags() + o.Choices.String()
 	if o.Scope.Selector != "" {
 		flags += " -l " + shell.Word(o.Scope.Selector)
 	}
@@ -118,7 +121,7 @@ func (a *app) scan(ctx context.Context, o scanOptions) error {
 		o.Scope.Namespace = namespace
 	}
 	view := a.newView(&livepage.Servers{})
-	ranked, err := session.Survey(ctx, &o.Config, o.Scope, o.Exec, view.listen)
+	ranked, err := untested.Scan(ctx, &o.Config, o.Scope, o.Exec, view.listen)
 	view.end()
 	if err != nil {
 		return err
@@ -126,7 +129,7 @@ func (a *app) scan(ctx context.Context, o scanOptions) error {
 	ranked.Flags = flags
 	ranked.BeforeApply = o.BeforeApply
 	if !forPeople || !trial.IsAnswer(ranked.Proposals) {
-		return cmp.Or(write(a.Out, ranked), session.ScanFailure(ranked))
+		return cmp.Or(write(a.Out, ranked), untested.ScanFailure(ranked))
 	}
 	folder, unsaved := a.reports().SaveScan(&ranked)
 	err = write(a.Out, ranked)
@@ -135,5 +138,5 @@ func (a *app) scan(ctx context.Context, o scanOptions) error {
 	} else {
 		a.notice("Report: " + filepath.Join(folder, reportdir.ScanPageName))
 	}
-	return cmp.Or(err, session.ScanFailure(ranked))
+	return cmp.Or(err, untested.ScanFailure(ranked))
 }

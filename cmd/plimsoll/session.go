@@ -14,6 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
 )
@@ -62,7 +63,7 @@ func (o *sessionOptions) complete(c *session.Config) error {
 	chooseSearchForPrometheus(c)
 	c.Paths = slices.DeleteFunc(c.Paths, func(path string) bool { return path == "" }) // an unset variable
 	for _, flag := range o.headers {
-		h, err := session.ParseHeaderSource(flag)
+		h, err := subject.ParseHeaderSource(flag)
 		if err != nil {
 			return usage(err)
 		}
@@ -86,7 +87,7 @@ func (a *app) runSession(o *sessionOptions, c *session.Config, run func(event.Li
 	view.end()
 	if result == nil {
 		o.servers.Close(nil)
-		if next := (reports.Saved{Resume: a.resumeLine}).NextText(session.LackOf(err)); next != "" {
+		if next := (reports.Saved{Resume: a.resumeLine}).NextText(subject.LackOf(err)); next != "" {
 			return fault.WithRemedy(err, fault.Remedy{Text: "\n" + next})
 		}
 		return err

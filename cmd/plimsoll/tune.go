@@ -10,6 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/arguments"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/fleet"
+	"github.com/plimsoll/plimsoll/internal/sizing/choices"
 )
 
 func (a *app) tuneCommand() *cobra.Command {
@@ -48,18 +49,13 @@ With -n, -l or -A and no workload, it learns the traffic of each workload there,
 	registerSearch(f, &config)
 	o.registerHeaders(f)
 	f.BoolVar(&config.CloneVolumes, "clone-volumes", false, "give the copy a clone of each PVC, not an empty volume")
-	f.BoolVar(&config.RaiseOnly, "raise-only", false,
-		"lower no request and no limit; only raise those that are too low")
-	f.StringVar((*string)(&config.CPURequest), "cpu-request", "",
-		"`way` to size a CPU request: warm takes the usage after the warm-up, and full-node tests the request, "+
-			"for a node without spare CPU (default: from the scenario file; full-node for a launch)")
 	registerMaxDuration(f, &config.Config)
 	o.register(c, &config.Config, formatNames())
 	registerCoexistence(f, &config.Cluster.Coexistence)
 	a.takeFleets(c, &o, &config.Config, func(ctx context.Context, which fleet.Config, listen event.Listener) (*fleet.Result, error) {
 		return fleet.Tune(ctx, which, config, a.ask, listen)
 	})
-	takeMemoryFlags(c, &config.Config)
+	takeChoices(c, &config.Config)
 	c.Long += dockerHelp
 	takeDocker(c, &config.Config)
 	takeRelease(c, &config.Config)
@@ -81,22 +77,25 @@ func registerSearch(f *pflag.FlagSet, config *session.TuneConfig) {
 	f.DurationVar(&config.MaxTime, "max-time", 0, "time limit for all trials (default: from the scenario file)")
 }
 
-// takeMemoryFlags leaves to the scenario file what is not given.
-func takeMemoryFlags(c *cobra.Command, config *session.Config) {
-	const fromFile = " (default: from the scenario file, or "
+// takeChoices registers the flags that say how values are sized, and gives config those that the user has passed.
+func takeChoices(c *cobra.Command, config *session.Config) {
 	f := c.Flags()
-	f.StringVar((*string)(&config.MemoryLimit), "memory-limit", "",
-		"`keep` a memory limit that is above its request, or lowest: take the lowest safe one"+fromFile+"keep)")
-	stall := f.Duration("stall", 0,
-		"how long a dependency may hang before the lowest safe memory limit is full; 0s leaves no room"+fromFile+"30s)")
-	pileUp := f.Bool("pile-up", true,
-		"send up to 16 HTTP reads at once, to measure the memory needed while a dependency hangs; false sends none")
-	c.PreRun = func(*cobra.Command, []string) {
-		if f.Changed("stall") {
-			config.Stall = stall
+	for _, choice := range choices.All() {
+		switch choice.Type {
+		case "bool":
+			f.Bool(choice.Name, choice.Default == "true", choice.Usage)
+		case "duration":
+			f.Duration(choice.Name, 0, choice.Usage)
+		default:
+			f.String(choice.Name, choice.Default, choice.Usage)
 		}
-		if f.Changed("pile-up") {
-			config.PileUp = pileUp
+	}
+	c.PreRun = func(*cobra.Command, []string) {
+		config.Choices = choices.Given{}
+		for _, choice := range choices.All() {
+			if f.Changed(choice.Name) {
+				config.Choices[choice.Name] = f.Lookup(choice.Name).Value.String()
+			}
 		}
 	}
 }

@@ -35,7 +35,8 @@ type view struct {
 }
 
 func (a *app) newView(servers *livepage.Servers) *view {
-	return &view{terminal: newTerminal(a.Err, a.settings, a.lookupEnv), app: a, servers: servers}
+	return &view{terminal: newTerminal(a.Err, a.settings, a.lookupEnv), app: a, servers: servers,
+		began: time.Now()}
 }
 
 func (v *view) listen(e event.Event) error {

@@ -61,3 +61,12 @@ func remediesOf(err error) (all []remedied) {
 	}
 	return all
 }
+
+// Cause returns the first line of an error, and the first item if that line opens a list.
+func Cause(err error) string {
+	cause, rest, _ := strings.Cut(err.Error(), "\n")
+	if item, _, _ := strings.Cut(rest, "\n"); strings.HasSuffix(cause, ":") {
+		return cause + " " + strings.TrimSpace(item)
+	}
+	return cause
+}

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
@@ -16,32 +18,32 @@ import (
 
 // readBefore reads the file of another version of the workload; nil if not given. A workload in a cluster has
 // one version at a time.
-func (s *session) readBefore(ctx context.Context, path string, now scenarios.File) (*subject, error) {
+func (s *session) readBefore(ctx context.Context, path string, now scenarios.File) (*subject.Subject, error) {
 	if path == "" {
 		return nil, nil
 	}
-	if workOf(now).runsToEnd {
-		s.tell.Notice("--before is not used: a Job is judged by its duration alone")
+	if now.Job != nil {
+		s.Tell.Notice("--before is not used: a Job is judged by its duration alone")
 		return nil, nil
 	}
-	if s.kindOf(now.Workload).deployed {
-		s.tell.Notice("--before is not used: a workload in a cluster has one version at a time")
+	if now.Workload.Kind == scenarios.Kubernetes {
+		s.Tell.Notice("--before is not used: a workload in a cluster has one version at a time")
 		return nil, nil
 	}
-	file, text, err := s.files().Read(path)
+	file, text, err := s.Files().Read(path)
 	if err != nil {
 		return nil, fmt.Errorf("--before: %w", err)
 	}
 	if file.Workload.Kind != now.Workload.Kind {
-		s.tell.Notice(fmt.Sprintf("--before is not used: %s has a workload of kind %s, and this file one of kind %s", path, file.Workload.Kind, now.Workload.Kind))
+		s.Tell.Notice(fmt.Sprintf("--before is not used: %s has a workload of kind %s, and this file one of kind %s", path, file.Workload.Kind, now.Workload.Kind))
 		return nil, nil
 	}
-	if image := sharedImage(ctx, file.Workload, now.Workload); image != "" {
-		s.tell.Notice("--before is not used: both versions name the image " + image + ". If the versions differ, their images need different names (docs/docker.md)")
+	if image := subject.SharedImage(ctx, file.Workload, now.Workload); image != "" {
+		s.Tell.Notice("--before is not used: both versions name the image " + image + ". If the versions differ, their images need different names (docs/docker.md)")
 		return nil, nil
 	}
-	s.secrets = s.secrets.With(file.Secrets())
-	return &subject{path: path, file: file, text: text}, nil
+	s.Secrets = s.Secrets.With(file.Secrets())
+	return &subject.Subject{Path: path, File: file, Text: text}, nil
 }
 
 // needsBefore is true if a check compared nothing, or found only worse figures than the baseline's: that may be the
@@ -56,13 +58,13 @@ func needsBefore(c baseline.Check) bool {
 // compareWithBefore measures the version before on this machine, and judges the trials of report against it alone. If it can't be
 // measured, the check is inconclusive. The error says that the workload may not be restored.
 func (c *check) compareWithBefore(ctx context.Context, r *run, report *reports.Run) error {
-	if how := baseline.OtherLoad(trial.NewGoal(c.before.file), report.Goal); how != "" {
+	if how := baseline.OtherLoad(trial.NewGoal(c.before.File), report.Goal); how != "" {
 		report.Check.Why += "; the version before has another load, so nothing was compared: " + how
 		return nil
 	}
-	r.tell.Notice("now the version before, " + c.before.path)
+	r.Tell.Notice("now the version before, " + c.before.Path)
 	goal := baseline.Goal{Goal: report.Goal, FailOnTooLarge: c.FailOnTooLarge, MaxTime: c.MaxTime}
-	was, err := r.session.run(ctx, *c.before, &checkBefore{check{CheckConfig: CheckConfig{MaxTime: c.MaxTime}}, r.folder})
+	was, err := r.session.run(ctx, c.before, &checkBefore{check{CheckConfig: CheckConfig{MaxTime: c.MaxTime}}, r.folder})
 	if was != nil {
 		goal.Baseline = was.Report.Trials
 	}
@@ -83,13 +85,13 @@ type checkBefore struct {
 	folder string
 }
 
-func (c *checkBefore) plan() plan {
+func (c *checkBefore) plan() testbed.Plan {
 	p := c.check.plan()
-	p.before = true
+	p.Before = true
 	return p
 }
 
-func (c *checkBefore) openLog(r *run) (err error) {
+func (c *checkBefore) openLog(_ context.Context, r *run) (err error) {
 	r.log, err = runlog.Create(filepath.Join(c.folder, reportdir.BeforeLogName), r.contents.Header)
 	return err
 }

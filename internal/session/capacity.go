@@ -11,6 +11,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/sizing/capacity"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
@@ -42,22 +44,22 @@ const DefaultCapacityTime = 40 * time.Minute
 // Capacity finds how many hits one Pod handles at its present limits. The result is nil if no trial could begin, and after a dry run.
 func Capacity(ctx context.Context, c CapacityConfig, ask Ask, listen event.Listener) (*Result, error) {
 	s := newSession(c.Config, ask, listen)
-	subject, err := s.readService(ctx)
+	tested, err := s.ReadService(ctx)
 	if err != nil {
 		return nil, err
 	}
 	c.MaxTime, c.HitsMetric = cmp.Or(c.MaxTime, DefaultCapacityTime), cmp.Or(c.HitsMetric, autoscaling.HitsMetric)
-	climb := &climb{CapacityConfig: c, planned: subject.file}
-	if subject.raised > 0 { // Rate says only where to begin
-		climb.planned = subject.file.WithPeak(subject.file.PeakRate() / subject.raised)
+	climb := &climb{CapacityConfig: c, planned: tested.File}
+	if tested.Raised > 0 { // Rate says only where to begin
+		climb.planned = tested.File.WithPeak(tested.File.PeakRate() / tested.Raised)
 	}
-	if err := climb.setRates(&subject); err != nil {
+	if err := climb.setRates(&tested); err != nil {
 		return nil, fault.BadInput(err)
 	}
 	if err := c.Reports.Create(); err != nil {
 		return nil, err
 	}
-	return s.run(ctx, subject, climb)
+	return s.run(ctx, &tested, climb)
 }
 
 type climb struct {
@@ -68,10 +70,10 @@ type climb struct {
 }
 
 // setRates replaces the scenarios of s by the rates to try.
-func (c *climb) setRates(s *subject) error {
-	file := &s.file
+func (c *climb) setRates(s *subject.Subject) error {
+	file := &s.File
 	file.SLOs = steadySLOs(*file)
-	first, most := file.PeakRate(), c.MaxRate/float64(s.pods)
+	first, most := file.PeakRate(), c.MaxRate/float64(s.Pods)
 	switch {
 	case first <= 0:
 		return errors.New("the file has no load; --rate says where to begin")
@@ -80,12 +82,12 @@ func (c *climb) setRates(s *subject) error {
 	case c.OnLatency && !slices.ContainsFunc(file.SLOs, isP99):
 		return errors.New("--latency-trigger needs an SLO on p99; add one, such as --slo 'p99 < 300ms'")
 	case most == 0:
-		most = max(5000/float64(s.pods), 10*first)
+		most = max(5000/float64(s.Pods), 10*first)
 	}
 	if c.RateLimit > 0 {
-		most = min(most, c.RateLimit/float64(s.pods))
+		most = min(most, c.RateLimit/float64(s.Pods))
 	}
-	window := max(capacity.RateTime, c.kindOf(file.Workload).leastWindow)
+	window := max(capacity.RateTime, c.LeastWindow(file.Workload))
 	file.Scenarios, c.start = capacity.Rates(min(first, most), most, *file, window)
 	return nil
 }
@@ -97,17 +99,17 @@ func steadySLOs(file scenarios.File) []scenarios.SLO {
 
 func isP99(slo scenarios.SLO) bool { return slo.IsOverall(0.99) }
 
-func (c *climb) plan() plan {
-	return plan{command: runlog.Capacity, url: true, Trials: cluster.Trials{Budget: c.MaxTime, Stretch: true, Expect: func(g trial.Goal) cluster.Estimate {
+func (c *climb) plan() testbed.Plan {
+	return testbed.Plan{Command: runlog.Capacity, TakesURL: true, Trials: cluster.Trials{Budget: c.MaxTime, Stretch: true, Expect: func(g trial.Goal) cluster.Estimate {
 		trials, load := capacity.Expect(g)
 		return cluster.Estimate{Trials: trials, Time: load + 2*cluster.RolloutTime} // most trials keep their Pods
 	}}}
 }
 
-func (c *climb) openLog(r *run) error { return r.newLog() }
+func (c *climb) openLog(_ context.Context, r *run) error { return r.newLog() }
 
 func (c *climb) runTrials(ctx context.Context, r *run) (Result, error) {
-	search := capacity.Search{Goal: r.bed.goal, Start: c.start, Boosts: r.bed.boosts}
+	search := capacity.Search{Goal: r.bed.Goal, Start: c.start, Boosts: r.bed.Boosts}
 	trials, err := r.measure(ctx, c.MaxTime, search.Run)
 	found := search.Conclude(trials, err)
 	if found.Held { // only the start with more CPU was left
@@ -115,20 +117,21 @@ func (c *climb) runTrials(ctx context.Context, r *run) (Result, error) {
 	}
 	found.ForPeak(c.Peak, c.Zones)
 	report := reportdir.CapacityReport(r.contents, &found)
-	report.Warnings, report.Notes = slices.Concat(r.bed.warnings, trial.Warnings(trials...)), slices.Concat(r.bed.notes, trial.Notes(trials...))
-	file := r.bed.file
+	warnings, notes := r.remarks()
+	report.Warnings = slices.Concat(warnings, trial.Warnings(trials...))
+	report.Notes = slices.Concat(notes, trial.Notes(trials...))
+	file := r.bed.File
 	file.Scenarios = c.planned.Scenarios
 	if m := found.Measured(file, trials, c.OnLatency); m != nil && found.Held {
-		if c.kindOf(file.Workload).onePod { // it got its share
-			m = m.Over(r.subject.pods)
+		if c.TestsCopy(file.Workload) { // it got its share
+			m = m.Over(r.subject.Pods)
 		}
-		around := r.bed.snapshot()
+		around := r.bed.Snapshot()
 		found.Autoscalers = autoscaling.Combine(around, m, c.HitsMetric)
 		if report.Compat != nil {
 			report.Compat.Report = autoscaling.Evaluate(around, m)
 		}
 	}
-	result := Result{Judgement: found.Judgement, Report: report}
-	r.finish(ctx, trials, judged{&result})
-	return result, err
+	r.reviewReport(ctx, trials, &report).decideJudgement(&found.Judgement, &found.Why)
+	return Result{Judgement: found.Judgement, Report: report}, err
 }

@@ -6,13 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/release"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
@@ -40,26 +41,26 @@ type CheckConfig struct {
 // Check tests whether a workload holds its load at its present limits. The result is nil if no trial could begin, and after a dry run.
 func Check(ctx context.Context, c CheckConfig, ask Ask, listen event.Listener) (*Result, error) {
 	s := newSession(c.Config, ask, listen)
-	subject, err := s.readSubject(ctx)
+	tested, err := s.Read(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if s.next != nil {
+	if s.Next != nil {
 		c.Config = s.Config // which names the workload of the manifests
-		subject.file = withoutGuessedLatency(subject.file)
+		tested.DropGuessedLatency()
 	}
-	check := &check{CheckConfig: c, pods: subject.pods, first: c.named() && c.Baseline == "" && s.next == nil}
-	if check.before, err = s.readBefore(ctx, c.Before, subject.file); err != nil {
+	check := &check{CheckConfig: c, pods: tested.Pods, first: c.NamesWorkload() && c.Baseline == "" && s.Next == nil}
+	if check.before, err = s.readBefore(ctx, c.Before, tested.File); err != nil {
 		return nil, err
 	}
-	if err := check.prepare(s, subject.file); err != nil {
+	if err := check.prepare(s, tested.File); err != nil {
 		return nil, err
 	}
-	result, err := s.run(ctx, subject, check)
+	result, err := s.run(ctx, &tested, check)
 	if c.Before != "" { // which takes no --header-from
 		return result, err
 	}
-	return result, withLack(err, subject.file.Traffic)
+	return result, withLoginLack(err, tested.File.Traffic)
 }
 
 type check struct {
@@ -70,7 +71,7 @@ type check struct {
 	pods int
 	// earlier is the baseline, and before the version before; nil: there is none.
 	earlier *reports.Run
-	before  *subject
+	before  *subject.Subject
 }
 
 // prepare does all that needs no workload, so that nothing is touched if it fails.
@@ -78,18 +79,18 @@ func (c *check) prepare(s *session, file scenarios.File) error {
 	goal := trial.NewGoal(file)
 	c.MaxTime = cmp.Or(c.MaxTime, baseline.DefaultTime(c.goal(goal)))
 	if least := baseline.LeastTime(c.goal(goal)); c.MaxTime <= least {
-		return fault.WithRemedy(fault.BadInput(fmt.Errorf("the time limit is %v, but the trials of this file need more than %v", c.MaxTime, least)), moreTime())
+		err := fmt.Errorf("the time limit is %v, but the trials of this file need more than %v", c.MaxTime, least)
+		return fault.WithRemedy(fault.BadInput(err), fault.Remedy{Flag: "--max-time", Text: "; raise --max-time"})
 	}
 	if c.Baseline != "" {
-		kind := s.kindOf(file.Workload)
-		if kind.deployed {
+		if file.Workload.Kind == scenarios.Kubernetes {
 			goal.Replicas = 0 // the object has them
 		}
 		earlier, err := reportdir.ReadBaseline(c.Baseline)
 		if c.earlier = &earlier; err == nil {
-			err = c.sameLoad(goal, kind.simulated)
+			err = c.sameLoad(goal, file.Workload.Kind == scenarios.Simulated)
 		}
-		if err := c.dropBaseline(err, s.tell); err != nil {
+		if err := c.dropBaseline(err, s.Tell); err != nil {
 			return err
 		}
 	}
@@ -125,20 +126,20 @@ func (c *check) sameLoad(goal trial.Goal, simulated bool) error {
 }
 
 // otherMachine says how the baseline's machine differs from that of b; empty if it doesn't, or that does not matter.
-func (c *check) otherMachine(b *testbed) string {
-	if c.earlier == nil || b.simulated || c.OtherMachine || c.nodesUnknown(b) {
+func (c *check) otherMachine(b *testbed.Testbed) string {
+	if c.earlier == nil || b.Simulated || c.OtherMachine || c.nodesUnknown(b) {
 		return ""
 	}
-	return baseline.OtherMachine(c.earlier.Machine, b.machine())
+	return baseline.OtherMachine(c.earlier.Machine, b.Machine())
 }
 
 // nodesUnknown is true if both ran in a cluster, and one of the two users may not read nodes.
-func (c *check) nodesUnknown(b *testbed) bool {
-	return c.earlier != nil && b.nodes != nil && c.earlier.Machine.Kernel == "" && (c.earlier.Machine.Cores == 0 || b.machine().Cores == 0)
+func (c *check) nodesUnknown(b *testbed.Testbed) bool {
+	return c.earlier != nil && b.Nodes != nil && c.earlier.Machine.Kernel == "" && (c.earlier.Machine.Cores == 0 || b.Machine().Cores == 0)
 }
 
 func (c *check) goal(g trial.Goal) baseline.Goal {
-	if c.next != nil && g.Release == nil { // the plan is made before the run describes the release
+	if c.Next != nil && g.Release == nil { // the plan is made before the run describes the release
 		g.Release = &trial.Release{}
 	}
 	goal := baseline.Goal{Goal: g, FailOnTooLarge: c.FailOnTooLarge, MaxTime: c.MaxTime, First: c.first, BaselineFollows: c.before != nil}
@@ -148,20 +149,20 @@ func (c *check) goal(g trial.Goal) baseline.Goal {
 	return goal
 }
 
-func (c *check) plan() plan {
-	return plan{command: runlog.Check, Trials: cluster.Trials{Budget: c.MaxTime, Replicas: c.pods, Expect: func(g trial.Goal) cluster.Estimate {
+func (c *check) plan() testbed.Plan {
+	return testbed.Plan{Command: runlog.Check, Trials: cluster.Trials{Budget: c.MaxTime, Replicas: c.pods, Expect: func(g trial.Goal) cluster.Estimate {
 		trials, load := baseline.Expect(c.goal(g))
 		return cluster.Estimate{Trials: trials, Time: load + time.Duration(trials)*cluster.AroundTrial(g)}
 	}}}
 }
 
-func (c *check) openLog(r *run) error {
+func (c *check) openLog(_ context.Context, r *run) error {
 	if c.earlier != nil {
-		err := c.sameLoad(r.bed.goal, r.bed.simulated)
+		err := c.sameLoad(r.bed.Goal, r.bed.Simulated)
 		if how := c.otherMachine(r.bed); err == nil && how != "" {
 			err = fmt.Errorf("%s was measured on another kind of machine: %s; measure one here, or compare them anyway with --allow-other-machine", c.Baseline, how)
 		}
-		if err := c.dropBaseline(err, r.tell); err != nil {
+		if err := c.dropBaseline(err, r.Tell); err != nil {
 			return err
 		}
 	}
@@ -170,76 +171,43 @@ func (c *check) openLog(r *run) error {
 
 // runTrials judges the trials even if an error ended them.
 func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
-	goal := c.goal(r.bed.goal)
+	goal := c.goal(r.bed.Goal)
 	trials, err := r.measure(ctx, c.MaxTime, func(ctx context.Context, runner trial.Runner, clock func() time.Duration, record trial.Recorder) ([]trial.Trial, error) {
 		return baseline.Run(ctx, goal, runner, clock, record)
 	})
+	goal.Goal = r.bed.Goal                                             // learned routes may have changed in the first trial
 	if how := c.otherMachine(r.bed); how != "" && c.BaselineIfItFits { // known only now that Pods have run
 		goal.Baseline = nil
-		r.tell.Notice("--baseline: the Pods ran on another kind of node, so nothing is compared with it: " + how)
+		r.Tell.Notice("--baseline: the Pods ran on another kind of node, so nothing is compared with it: " + how)
 	} else if how != "" {
 		err = errors.Join(err, fmt.Errorf("--baseline: the Pods ran on another kind of node: %s", how))
 	}
 	report := reportdir.ReportOf(r.contents)
 	report.Check = new(baseline.Conclude(goal, trials, err))
 	if goal.Release != nil {
-		addMisfits(report.Check, goal.Goal, trials)
+		release.AddMisfits(report.Check, goal.Goal, trials)
 	}
 	lack := r.lackOf(report.Check.Judgement == trial.Pass, trials)
 	if lack != trial.LacksData && c.Before == "" { // else check has no flag for it
 		report.Check.Lacks = lack
 	}
-	report.Warnings = slices.Concat(r.bed.warnings, trial.Warnings(trials...))
-	report.Check.Notes = slices.Concat(report.Check.Notes, r.bed.warnings, r.bed.notes)
+	warnings, notes := r.remarks()
+	report.Warnings = slices.Concat(warnings, trial.Warnings(trials...))
+	report.Check.Notes = slices.Concat(report.Check.Notes, warnings, notes)
 	if c.nodesUnknown(r.bed) {
 		report.Check.Notes = append(report.Check.Notes,
 			"whether the baseline ran on the same kind of node is unknown, "+
 				"without the RBAC permission to read nodes; --node-selector chooses one kind")
 	}
-	tune := c.tuneCommand(r.subject, r.bed.file.Workload.Namespace)
+	tune := c.TuneCommand(*r.subject, r.bed.File.Workload.Namespace)
 	if c.first {
-		report.Next = &reports.Next{Command: tune, Time: expectSearch(r.bed.goal.Fitted(trials)).Time}
+		report.Next = &reports.Next{Command: tune, Time: testbed.SearchPlan(c.pods).Expect(r.bed.Goal.Fitted(trials)).Time}
 	} else if c.File != "-" && len(c.Piped) == 0 { // a pipe can't be read again
 		report.TuneCommand = tune
 	}
-	if err == nil && c.before != nil && needsBefore(*report.Check) && r.bed.close() == nil {
+	if err == nil && c.before != nil && needsBefore(*report.Check) && r.bed.Close() == nil {
 		err = c.compareWithBefore(ctx, r, &report)
 	}
-	result := Result{Judgement: report.Check.Judgement, Report: report}
-	r.finish(ctx, trials, judged{&result})
-	return result, err
-}
-
-// tuneCommand is the search after a check: the same object, and the flags that its file lacks.
-func (c Config) tuneCommand(s subject, namespace string) string {
-	command := "plimsoll tune" + c.Release.Arguments()
-	if c.Selector != "" {
-		command += " -l " + shell.Word(c.Selector) + " --entry"
-	}
-	switch {
-	case c.Docker.Given():
-		command += " " + c.Docker.arguments()
-	case s.file.Workload.Kind == scenarios.Kubernetes:
-		command = strings.TrimSpace(command+" "+c.Object) + c.Cluster.Flags(namespace)
-	}
-	command += shell.Flag("--allow", strings.Join(c.Cluster.Allow, ","))
-	command += shell.Flag("--keep", strings.Join(c.Keep, ","))
-	command += c.Prometheus.Flags() + shell.Flag("--file", c.File)
-	command += c.GivenFlags()
-	if s.unsaved && s.launch != nil { // the new file has production's peak
-		command += shell.Flag("--rate", c.Rate)
-	}
-	if !s.unsaved {
-		for _, path := range c.Paths {
-			command += shell.Flag("--path", path)
-		}
-		command += shell.Flag("--rate", c.Rate)
-		if c.MaxDuration > 0 {
-			command += shell.Flag("--max-duration", c.MaxDuration.String())
-		}
-		for _, slo := range c.SLOs {
-			command += shell.Flag("--slo", slo)
-		}
-	}
-	return command
+	r.reviewReport(ctx, trials, &report).decideJudgement(&report.Check.Judgement, &report.Check.Why)
+	return Result{Judgement: report.Check.Judgement, Report: report}, err
 }

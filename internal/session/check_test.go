@@ -11,8 +11,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
-	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/session/cluster"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -20,11 +19,11 @@ import (
 )
 
 // checkOn runs a check of the simulated service, after change has had its way with the testbed.
-func checkOn(t *testing.T, c CheckConfig, change func(*testbed)) (*Result, error) {
+func checkOn(t *testing.T, c CheckConfig, change func(*testbed.Testbed)) (*Result, error) {
 	t.Helper()
 	c.File, c.Reports, c.MaxTime = "testdata/simulated.yaml", reportdir.Dir(t.TempDir()), time.Hour
 	s, check := newSession(c.Config, nil, nil), &check{CheckConfig: c}
-	subject, err := s.readSubject(t.Context())
+	tested, err := s.Read(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,15 +33,15 @@ func checkOn(t *testing.T, c CheckConfig, change func(*testbed)) (*Result, error
 			t.Fatal(err)
 		}
 	}
-	bed := openSimulated(subject.file)
+	bed := testbed.Simulate(tested.File)
 	change(bed)
-	return s.runOn(t.Context(), bed, subject, check)
+	return s.runOn(t.Context(), bed, &tested, check)
 }
 
 // A baseline of another kind of machine measures nothing, unless it is allowed.
 func TestBaselineOfAnotherMachine(t *testing.T) {
 	here := trial.Machine{OS: "linux", Arch: "amd64", CPU: "A CPU", Cores: 2, Kernel: "6.1"}
-	asReal := func(b *testbed) { b.simulated, b.machine = false, func() trial.Machine { return here } }
+	asReal := func(b *testbed.Testbed) { b.Simulated, b.Machine = false, func() trial.Machine { return here } }
 	first, err := checkOn(t, CheckConfig{}, asReal)
 	if err != nil {
 		t.Fatal(err)
@@ -78,9 +77,9 @@ func TestBaselineOfAnotherMachine(t *testing.T) {
 
 // An instrument that breaks in the third trial costs neither the other two nor their report, and the workload is restored.
 func TestCheckWithABrokenInstrument(t *testing.T) {
-	result, err := checkOn(t, CheckConfig{}, func(b *testbed) {
-		b.runner = &breaking{Runner: b.runner, after: 2}
-		b.close = func() error { return fault.NotRestored(errors.New("left")) }
+	result, err := checkOn(t, CheckConfig{}, func(b *testbed.Testbed) {
+		b.Runner = &breaking{Runner: b.Runner, after: 2}
+		b.Close = func() error { return fault.NotRestored(errors.New("left")) }
 	})
 	if result == nil || fault.KindOf(err) != fault.Restore {
 		t.Fatalf("%v: %+v", err, result)
@@ -113,30 +112,5 @@ func TestFirstAnswerIsQuick(t *testing.T) {
 	}
 	if e := (&check{first: true}).plan().Expect(trial.NewGoal(file.OnePod())); e.Trials != 1 || e.Time > time.Minute {
 		t.Errorf("%d trials in %v", e.Trials, e.Time)
-	}
-}
-
-// The search that a first answer suggests reaches the same cluster, and sends the same hits.
-func TestTuneCommand(t *testing.T) {
-	c := Config{Object: "deploy/web", Paths: []string{"/a?b='c'"}, SLOs: []string{"p99 < 1s"}}
-	c.Cluster = cluster.Config{Kubectl: kubernetes.Flags()}
-	*c.Cluster.Kubectl.Context = "prod"
-	inCluster := subject{file: scenarios.File{Workload: scenarios.Workload{Kind: scenarios.Kubernetes}}}
-	want := `plimsoll tune deploy/web -n shop --context 'prod' --path '/a?b='\''c'\''' --slo 'p99 < 1s'`
-	if got := c.tuneCommand(inCluster, "shop"); got != want {
-		t.Errorf("%s, want %s", got, want)
-	}
-	*c.Cluster.Kubectl.Context, *c.Cluster.Kubectl.KubeConfig, c.File = "test", "~/k", "web.yaml"
-	c.Cluster.Image, c.Cluster.KubeletInsecureTLS = "registry.shop/plimsoll:1", true
-	c.Cluster.Load.From, c.Cluster.Allow, c.Prometheus.URL = "here", []string{"volumes"}, "http://127.0.0.1:9"
-	const anywhere = " --allow 'volumes' --prometheus-url 'http://127.0.0.1:9' --file 'web.yaml'"
-	want = "plimsoll tune deploy/web -n shop --context 'test' --kubeconfig '~/k' --image 'registry.shop/plimsoll:1'" +
-		" --load-from 'here' --kubelet-insecure-tls" + anywhere
-	inCluster.unsaved = true // its new file has path and SLO
-	if got := c.tuneCommand(inCluster, "shop"); got != want {
-		t.Errorf("%s, want %s", got, want)
-	}
-	if got := c.tuneCommand(subject{unsaved: true}, ""); got != "plimsoll tune"+anywhere {
-		t.Errorf("outside of a cluster: %s", got)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -12,21 +13,21 @@ import (
 
 // earlierResult reads the result of an earlier search from its report.json. It refuses a report that verified nothing or has other
 // containers.
-func earlierResult(path string, b *testbed) (*trial.Result, error) {
+func earlierResult(path string, b *testbed.Testbed) (*trial.Result, error) {
 	report, err := reportdir.ReadReport(path)
 	switch {
 	case err != nil:
 		return nil, err
-	case b.goal.Application != nil:
-		return nil, fmt.Errorf("it is for one workload, and this run tunes %d; choose one with --service", len(b.members))
-	case report.Simulated != b.simulated:
+	case b.Goal.Application != nil:
+		return nil, fmt.Errorf("it is for one workload, and this run tunes %d; choose one with --service", len(b.Members))
+	case report.Simulated != b.Simulated:
 		return nil, fmt.Errorf("%s and this workload are not both simulated, or both real", path)
 	case report.Result == nil || !report.Result.Result.Verified:
 		return nil, fmt.Errorf("%s has no confirmed limits; run without --from", path)
 	case report.File.Workload.Kind == scenarios.Docker:
-		return carriedOver(path, report, b.file.Workload.Name, b.goal)
+		return carriedOver(path, report, b.File.Workload.Name, b.Goal)
 	}
-	for _, c := range b.goal.Before {
+	for _, c := range b.Goal.Before {
 		if _, ok := report.Result.Result.Settings.Of(c.Container); !ok {
 			return nil, fmt.Errorf("%s has no container %q; run without --from", path, c.Container)
 		}

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -16,6 +17,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/sizing/envelope"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
@@ -41,6 +44,8 @@ const (
 const (
 	// mostReplicas keeps a slip of the finger from filling a cluster.
 	mostReplicas = 200
+	// localRoom is what replicas may have of each core of this machine: the load and the dependencies need the rest.
+	localRoom scenarios.MilliCPU = 750
 	// A trial on this machine is judged for localWindow. It warms up as long as the scenarios of the file, within these bounds.
 	localWindow                             = 10 * time.Second
 	leastEnvelopeWarmup, mostEnvelopeWarmup = 5 * time.Second, 30 * time.Second
@@ -54,23 +59,23 @@ func Envelope(ctx context.Context, c EnvelopeConfig, ask Ask, listen event.Liste
 		return nil, fault.BadInput(err)
 	}
 	s := newSession(c.Config, ask, listen)
-	subject, err := s.readService(ctx)
+	tested, err := s.ReadService(ctx)
 	if err != nil {
 		return nil, err
 	}
 	command := &envelopeSearch{EnvelopeConfig: c}
-	if err := command.complete(&subject); err != nil {
+	if err := command.complete(&tested); err != nil {
 		return nil, fault.BadInput(err)
 	}
 	if c.Resume {
-		command.resumed, err = c.Reports.NewestOf(runlog.Envelope, subject.hash())
+		command.resumed, err = c.Reports.NewestOf(runlog.Envelope, tested.Hash())
 	} else {
 		err = c.Reports.Create()
 	}
 	if err != nil {
 		return nil, err
 	}
-	return s.run(ctx, subject, command)
+	return s.run(ctx, &tested, command)
 }
 
 func (c EnvelopeConfig) validate() error {
@@ -101,12 +106,12 @@ type envelopeSearch struct {
 }
 
 // complete gives the plan its defaults, and the file the one scenario of an envelope.
-func (c *envelopeSearch) complete(s *subject) error {
-	p, file := &c.Plan, &s.file
+func (c *envelopeSearch) complete(s *subject.Subject) error {
+	p, file := &c.Plan, &s.File
 	if p.Peak > 0 {
-		confirmRate(&file.Traffic)
+		subject.ConfirmRate(&file.Traffic)
 	}
-	p.Peak, p.Today = cmp.Or(p.Peak, file.PeakRate()*float64(s.pods)), max(s.pods, file.Workload.Replicas)
+	p.Peak, p.Today = cmp.Or(p.Peak, file.PeakRate()*float64(s.Pods)), max(s.Pods, file.Workload.Replicas)
 	p.MaxRate, p.Zones = cmp.Or(p.MaxRate, envelope.DefaultReach*p.Peak), cmp.Or(p.Zones, envelope.DefaultZones)
 	p.MaxReplicas = cmp.Or(p.MaxReplicas, min(max(envelope.DefaultReplicas, p.Today), mostReplicas))
 	switch {
@@ -115,8 +120,16 @@ func (c *envelopeSearch) complete(s *subject) error {
 	case p.MaxRate < p.Peak*(1+p.Headroom):
 		return fmt.Errorf("--max-rate: %s is below the peak with its headroom, %s", units.Rate(p.MaxRate), units.Rate(p.Peak*(1+p.Headroom)))
 	}
-	kind, warmup := c.kindOf(file.Workload), leastEnvelopeWarmup
-	p.Window, p.Soak, p.Budget, p.Room = max(localWindow, kind.leastWindow), leastEnvelopeSoak, cmp.Or(p.Budget, kind.envelopeTime), kind.room
+	switch file.Workload.Kind {
+	case scenarios.Kubernetes:
+		p.Budget = cmp.Or(p.Budget, DefaultClusterEnvelopeTime)
+	case scenarios.Local:
+		p.Room = scenarios.MilliCPU(runtime.NumCPU()) * localRoom
+	}
+	p.Budget = cmp.Or(p.Budget, DefaultEnvelopeTime)
+	p.Window = max(localWindow, c.LeastWindow(file.Workload))
+	p.Soak = leastEnvelopeSoak
+	warmup := leastEnvelopeWarmup
 	for _, scenario := range file.Scenarios {
 		warmup = max(warmup, min(scenario.Warmup, mostEnvelopeWarmup))
 		if scenario.Name == file.Tuning.Confirm {
@@ -131,8 +144,8 @@ func (c *envelopeSearch) complete(s *subject) error {
 	return nil
 }
 
-func (c *envelopeSearch) plan() plan {
-	return plan{command: runlog.Envelope, Trials: cluster.Trials{Budget: c.Plan.Budget, Stretch: true,
+func (c *envelopeSearch) plan() testbed.Plan {
+	return testbed.Plan{Command: runlog.Envelope, Trials: cluster.Trials{Budget: c.Plan.Budget, Stretch: true,
 		Expect: func(g trial.Goal) cluster.Estimate {
 			fitted, _ := c.Plan.Fitted(g) // openLog reports the error
 			trials := fitted.Expect()
@@ -141,8 +154,8 @@ func (c *envelopeSearch) plan() plan {
 		}}}
 }
 
-func (c *envelopeSearch) openLog(r *run) (err error) {
-	if c.search.Plan, err = c.Plan.Fitted(r.bed.goal); err != nil {
+func (c *envelopeSearch) openLog(_ context.Context, r *run) (err error) {
+	if c.search.Plan, err = c.Plan.Fitted(r.bed.Goal); err != nil {
 		return fault.BadInput(err)
 	}
 	if c.resumed != "" {
@@ -173,32 +186,33 @@ func (c *envelopeSearch) resume(r *run) error {
 func (c *envelopeSearch) runTrials(ctx context.Context, r *run) (Result, error) {
 	c.search.Goal = r.contents.Header.Goal
 	p := c.search.Plan
-	r.tell.Status(fmt.Sprintf("about %s: one Pod of %s, then up to %s, at up to %s",
+	r.Tell.Status(fmt.Sprintf("about %s: one Pod of %s, then up to %s, at up to %s",
 		units.Count(p.Expect(), "trial"), sizesText(p.CPUs), units.Count(p.MaxReplicas, "replica"), units.Rate(p.MaxRate)))
-	trials, err := r.measure(ctx, c.Plan.Budget, func(ctx context.Context, _ trial.Runner, clock func() time.Duration, record trial.Recorder) ([]trial.Trial, error) {
-		return c.search.Run(ctx, r.contents.Trials, withBusy{r.bed}, clock, record)
+	trials, err := r.measure(ctx, c.Plan.Budget, func(ctx context.Context, runner trial.Runner, clock func() time.Duration, record trial.Recorder) ([]trial.Trial, error) {
+		return c.search.Run(ctx, r.contents.Trials, r.bed.WithBusy(runner), clock, record)
 	})
 	found, result := c.search.Conclude(trials, err)
 	if result.Verified {
-		r.finish(ctx, trials[found.Trial-1:found.Trial], recommended{&result}) // the other trials are of other Pods
+		confirming := trials[found.Trial-1 : found.Trial] // the other trials are of other Pods
+		r.reviewValues(ctx, confirming, &result).decideValues(&result)
 		if !result.Verified {
 			found.Judgement, found.Why = trial.Inconclusive, result.Why
 		}
 	}
 	judgement := found.Judgement
 	m := found.Measured(result, trials, c.planned)
-	m.SetTraffic(r.bed.file)
-	around := r.bed.snapshot()
+	m.SetTraffic(r.bed.File)
+	around := r.bed.Snapshot()
 	found.Autoscalers, found.ScaledBy = autoscaling.Combine(around, m, autoscaling.HitsMetric), autoscaling.ScaledBy(around)
 	var set autoscaling.Set
-	if m != nil && r.bed.deployed != nil {
+	if m != nil && r.bed.Deployed != nil {
 		set = autoscaling.Fit(around, m)
 		if result.Autoscalers, result.Conflicts = set.Changes, set.Conflicts; result.Verified && result.Breaks() {
 			judgement = trial.Fail
 		}
 	}
 	report := reportdir.EnvelopeReport(r.contents, found, result)
-	report.Warnings, report.Notes = r.bed.warnings, r.bed.notes
+	report.Warnings, report.Notes = r.remarks()
 	if report.Compat != nil && m != nil {
 		report.Compat.Report = set.Report
 	}

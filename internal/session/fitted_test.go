@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	_ "embed"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -9,24 +10,14 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-const openFile = `
-workload:
-  kind: simulated
-  name: model
-  containers: [{name: app, resources: {limits: {cpu: "1", memory: 512Mi}}}]
-  simulated: {cpu_per_hit: 1.3ms, memory_base: 40Mi, seed: 7}
-traffic: {hits: [{name: work, path: /work}]}
-scenarios:
-  - {name: short, kind: ramp, from: 200/s, warmup: auto, stages: [{to: 200/s, for: auto}]}
-  - {name: soak, kind: soak, rate: 200/s, warmup: auto, for: auto}
-slos: [p99 < 500ms, throttled < 10%]
-tuning: {budget: {time: 2h}}
-`
+//go:embed testdata/open_lengths.yaml
+var openFile string
 
 // edited changes what a runner observes.
 type edited struct {
@@ -81,17 +72,17 @@ func TestSearchIsFitted(t *testing.T) {
 	}
 
 	// As a baseline, it gives a check its lengths.
-	checked, err := checkOn(t, CheckConfig{Config: Config{Text: []byte(openFile)}}, func(*testbed) {})
+	checked, err := checkOn(t, CheckConfig{Config: Config{Text: []byte(openFile)}}, func(*testbed.Testbed) {})
 	if err != nil || !slices.Equal(plannedOf(checked.Report.Trials, "soak"), []int{140}) {
 		t.Fatalf("%v: without a baseline: %v", err, plannedOf(checked.Report.Trials, "soak"))
 	}
 	c := &check{CheckConfig: CheckConfig{MaxTime: time.Hour}, earlier: &saved}
 	s := newSession(Config{Text: []byte(openFile), Reports: reportdir.Dir(t.TempDir())}, nil, nil)
-	subject, err := s.readSubject(t.Context())
+	tested, err := s.Read(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	checked, err = s.run(t.Context(), subject, c)
+	checked, err = s.run(t.Context(), &tested, c)
 	if err != nil || !slices.Equal(plannedOf(checked.Report.Trials, "soak"), []int{123}) || len(checked.Report.Check.Differences) == 0 {
 		t.Errorf("%v: with a baseline: %+v", err, checked)
 	}
@@ -100,8 +91,8 @@ func TestSearchIsFitted(t *testing.T) {
 // After a run has fallen back to the kubelet, its trials are long enough for that.
 func TestTrialsGrowWithSlowCounters(t *testing.T) {
 	first := true
-	result, err := checkOn(t, CheckConfig{Config: Config{Text: []byte(openFile)}}, func(b *testbed) {
-		b.runner = edited{b.runner, func(o *trial.Observation) {
+	result, err := checkOn(t, CheckConfig{Config: Config{Text: []byte(openFile)}}, func(b *testbed.Testbed) {
+		b.Runner = edited{b.Runner, func(o *trial.Observation) {
 			if o.LeastWindow = time.Minute; first {
 				o.Invalid, first = []trial.Doubt{{Kind: trial.CountersMissing}}, false
 			}
@@ -123,8 +114,8 @@ func TestColdTrialIsRepeated(t *testing.T) {
 		"it is on the edge":    {45 * time.Second, 0, trial.Inconclusive},
 		"its limit is too low": {time.Hour, 0, trial.Fail},
 	} {
-		result, err := checkOn(t, CheckConfig{Config: Config{Text: []byte(openFile)}}, func(b *testbed) {
-			b.runner = edited{b.runner, func(o *trial.Observation) {
+		result, err := checkOn(t, CheckConfig{Config: Config{Text: []byte(openFile)}}, func(b *testbed.Testbed) {
+			b.Runner = edited{b.Runner, func(o *trial.Observation) {
 				if use := &o.Containers[0]; o.Fresh && o.Warmup < c.fails {
 					use.CPU, use.ThrottledPeriods = new(1.0), use.Periods
 				}

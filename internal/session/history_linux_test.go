@@ -20,6 +20,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/evidence"
 	"github.com/plimsoll/plimsoll/internal/session/survey"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
+	"github.com/plimsoll/plimsoll/internal/session/untested"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -94,10 +96,10 @@ func tuneWhileQuiet(t *testing.T, c Config, w history.Workload, quiet history.Us
 	c.Object, c.Paths, c.Rate, c.Yes = "deploy/"+w.Name, []string{"/"}, "100/s", true
 	c.File, c.Reports = filepath.Join(t.TempDir(), "web.yaml"), reportdir.Dir(t.TempDir())
 	s := newSession(c, nil, func(event.Event) error { return nil })
-	subject, err := s.readSubject(t.Context())
+	tested, err := s.Read(t.Context())
 	check(err)
-	subject.forSearch()
-	file := subject.file
+	tested.ForSearch(c.Choices)
+	file := tested.File
 	file.Workload.Containers[0].Resources = w.Today
 	file.Workload.Simulated = &scenarios.SimulatedService{MemoryBase: scenarios.Bytes(quiet.Memory) * mib,
 		CPUPerHit: time.Duration(quiet.CPU / file.PeakRate() * float64(time.Millisecond)), BaseService: 20 * time.Millisecond}
@@ -105,9 +107,9 @@ func tuneWhileQuiet(t *testing.T, c Config, w history.Workload, quiet history.Us
 	check(err)
 	around, err := snapshot.Read(t.Context(), client, w.Namespace, c.Object)
 	check(err)
-	bed := openSimulated(file)
-	bed.simulated, bed.deployed, bed.around, bed.hasPast = false, quietPods{use: quiet}, &around, true
-	result, err := s.runOn(t.Context(), bed, subject, &search{pods: subject.pods})
+	bed := testbed.Simulate(file)
+	bed.Simulated, bed.Deployed, bed.Around, bed.HasPast = false, quietPods{use: quiet}, &around, true
+	result, err := s.runOn(t.Context(), bed, &tested, &search{pods: tested.Pods})
 	check(err)
 	return *result.Report.Result.Result
 }
@@ -128,7 +130,7 @@ func TestATestDoesNotOverruleTheHistory(t *testing.T) {
 		w.Record(t, c.Prometheus.URL, time.Now())
 		target, _ := deployed.ParseTarget(w.Namespace, "deploy/"+w.Name)
 		scope := survey.Scope{Namespace: w.Namespace, Only: target}
-		ranked, err := Survey(t.Context(), new(c), scope, false, func(event.Event) error { return nil })
+		ranked, err := untested.Scan(t.Context(), new(c), scope, false, func(event.Event) error { return nil })
 		if err != nil || !ranked.HasValues() {
 			t.Fatalf("seed %d: %v: %+v", seed, err, ranked.Proposals)
 		}

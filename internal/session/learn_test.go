@@ -23,6 +23,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/learn"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/internal/workload"
@@ -39,7 +41,7 @@ type logged struct{ client, request, agent string }
 // learner is a session that has learned from a log. A server on loopback stands for the copy.
 type learner struct {
 	*session
-	subject subject
+	subject subject.Subject
 	dir     string
 	// told are the notices so far.
 	told *strings.Builder
@@ -76,11 +78,11 @@ func learnFrom(t *testing.T, lines []logged, peak string) learner {
 	g := scenarios.Guess{Path: "/ready", Rate: 50, SLOs: []string{"errors < 0.1%"},
 		Assumed: []string{scenarios.AssumedPath, scenarios.AssumedRate}}
 	observed := learn.Observed{Seen: live.Look(t.Context()), Workload: w, Guess: g}
-	text, err := l.adoptTraffic(t.Context(), config.File, observed)
+	text, err := l.AdoptTraffic(t.Context(), config.File, observed)
 	if err != nil || text == nil {
 		t.Fatalf("%v\n%s", err, l.told)
 	}
-	if l.subject, err = l.readSubject(t.Context()); err != nil { // from the disk
+	if l.subject, err = l.Read(t.Context()); err != nil { // from the disk
 		t.Fatal(err)
 	}
 	return l
@@ -88,7 +90,7 @@ func learnFrom(t *testing.T, lines []logged, peak string) learner {
 
 // plan is all that the user has read before the question. All kinds of plan have the same lines on what is sent.
 func (l learner) plan() string {
-	return l.told.String() + cluster.EnginePlan("", nil, l.subject.file, true, nil)
+	return l.told.String() + cluster.EnginePlan("", nil, l.subject.File, true, nil)
 }
 
 // loggingCopy remembers the targets that it got. At the end of a trial it has crashed, with the last of them as its
@@ -119,7 +121,7 @@ func (c *loggingCopy) Exits() []workload.Exit {
 	return []workload.Exit{{Container: "app", At: time.Now(), Code: 1, Output: output}}
 }
 
-// test runs a check with short trials on the copy, and starts over as a session does.
+// test runs a check with short trials on the copy.
 func (l learner) test(t *testing.T, c *loggingCopy, answer http.HandlerFunc) *Result {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -129,31 +131,23 @@ func (l learner) test(t *testing.T, c *loggingCopy, answer http.HandlerFunc) *Re
 		answer(w, r)
 	}))
 	defer server.Close()
-	for {
-		if err := l.refit(&l.subject); err != nil {
-			t.Fatal(err)
-		}
-		file := l.subject.file
-		file.Traffic.URL, file.Scenarios = server.URL, slices.Clone(file.Scenarios)
-		for i, s := range file.Scenarios {
-			file.Scenarios[i] = scenarios.Scenario{Name: s.Name, Kind: s.Kind,
-				Stages: []scenarios.Stage{{From: 200, To: 200, For: time.Second}}}
-		}
-		command := &check{CheckConfig: CheckConfig{Config: l.Config, MaxTime: time.Hour}, first: true}
-		if err := command.prepare(l.session, file); err != nil {
-			t.Fatal(err)
-		}
-		unseen := func(observer.Target) (observer.Sample, error) { return observer.Sample{}, nil }
-		bed := l.loadedFromHere(file, trial.NewGoal(file), c, unseen, plan{Trials: cluster.Trials{Search: true}})
-		result, err := l.runOn(t.Context(), bed, l.subject, command)
-		if errors.Is(err, learn.ErrRoutesChanged) {
-			continue
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		return result
+	file := l.subject.File
+	file.Traffic.URL, file.Scenarios = server.URL, slices.Clone(file.Scenarios)
+	for i, s := range file.Scenarios {
+		file.Scenarios[i] = scenarios.Scenario{Name: s.Name, Kind: s.Kind,
+			Stages: []scenarios.Stage{{From: 200, To: 200, For: time.Second}}}
 	}
+	command := &check{CheckConfig: CheckConfig{Config: l.Config, MaxTime: time.Hour}, first: true}
+	if err := command.prepare(l.session, file); err != nil {
+		t.Fatal(err)
+	}
+	unseen := func(observer.Target) (observer.Sample, error) { return observer.Sample{}, nil }
+	bed := testbed.Opener{Tell: l.Tell}.LoadedFromHere(file, trial.NewGoal(file), c, unseen, testbed.SearchPlan(1))
+	result, err := l.runOn(t.Context(), bed, &l.subject, command)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return result
 }
 
 // public is all that may reach Git or a CI job: the scenario file, the names of the files, the reports and the run
@@ -219,7 +213,7 @@ func TestLearnedFilesAreWrittenBeforeThePlan(t *testing.T) {
 	if err := l.confirm(t.Context()); err == nil || !strings.Contains(err.Error(), "nothing was sent, because "+data) {
 		t.Errorf("a yes after an edit: %v", err)
 	}
-	if l.subject, err = l.readSubject(t.Context()); err != nil || l.confirm(t.Context()) != nil ||
+	if l.subject, err = l.Read(t.Context()); err != nil || l.confirm(t.Context()) != nil ||
 		!strings.Contains(l.plan(), "(1 row in") {
 		t.Errorf("the next run: %v\n%s", err, l.plan())
 	}
@@ -229,14 +223,15 @@ func TestARateThatWasOnlyAcceptedIsNamed(t *testing.T) {
 	for answer, accepted := range map[string]bool{"": true, "20": false} {
 		l := learnFrom(t, shopLog(), answer)
 		var report bytes.Buffer
-		if err := reports.JSON(&report, reports.Run{File: l.subject.file}); err != nil {
+		if err := reports.JSON(&report, reports.Run{File: l.subject.File}); err != nil {
 			t.Fatal(err)
 		}
-		assumed := l.subject.file.Traffic.Assumed // which apply refuses
+		assumed := l.subject.File.Traffic.Assumed // which apply refuses
 		if strings.Contains(report.String(), "accepted with Enter") != accepted || len(assumed) > 0 {
 			t.Errorf("%q: assumed %q\n%s", answer, assumed, &report)
 		}
-		if err := l.override(&l.subject, 30, nil); err != nil || l.subject.file.Traffic.RateAccepted {
+		l.Rate = "30/s"
+		if again, err := l.Read(t.Context()); err != nil || again.File.Traffic.RateAccepted {
 			t.Errorf("--rate does not replace it: %v", err)
 		}
 	}
@@ -261,7 +256,7 @@ func TestAServiceThatNeedsALogInIsToldSo(t *testing.T) {
 				t.Errorf("%d: %q in\n%s", status, part, &text)
 			}
 		}
-		if kept, _, err := l.files().Read(l.File); err != nil || len(kept.Traffic.Hits) != 2 ||
+		if kept, _, err := l.Files().Read(l.File); err != nil || len(kept.Traffic.Hits) != 2 ||
 			len(result.Report.Trials) != 1 {
 			t.Errorf("%d: %v; it keeps %+v after %d trials", status, err, kept.Traffic.Hits, len(result.Report.Trials))
 		}
@@ -271,9 +266,9 @@ func TestAServiceThatNeedsALogInIsToldSo(t *testing.T) {
 // The run that learned has ended at its question.
 func TestASearchFitsAFileThatWasSaved(t *testing.T) {
 	l := learnFrom(t, shopLog(), "20")
-	saved := l.subject.text
-	l.learned = nil
-	l.fitSaved(l.subject, plan{Trials: cluster.Trials{Search: true}})
+	saved := l.subject.Text
+	l.Learned = nil
+	l.FitSavedRoutes(l.subject)
 	result := l.test(t, &loggingCopy{}, func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/items" {
 			w.WriteHeader(http.StatusForbidden)
@@ -289,12 +284,16 @@ func TestASearchFitsAFileThatWasSaved(t *testing.T) {
 
 func TestARefusedRouteLeavesTheFile(t *testing.T) {
 	l := learnFrom(t, shopLog(), "20")
-	l.test(t, &loggingCopy{}, func(w http.ResponseWriter, r *http.Request) {
+	result := l.test(t, &loggingCopy{}, func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/items" {
 			w.WriteHeader(http.StatusForbidden)
 		}
 	})
-	kept, text, err := l.files().Read(l.File)
+	log, err := runlog.Open(filepath.Join(result.Folder, reportdir.LogName))
+	if err != nil || len(log.Header.File.Traffic.Hits) != 1 || len(log.Trials) != len(result.Report.Trials) {
+		t.Errorf("the log does not say what was tested: %v, %+v", err, log.Header.File.Traffic.Hits)
+	}
+	kept, text, err := l.Files().Read(l.File)
 	if err != nil || len(kept.Traffic.Hits) != 1 || !bytes.Contains(text, []byte("# - name: orders-id")) {
 		t.Errorf("%v\n%s", err, text)
 	}

@@ -2,46 +2,16 @@ package session
 
 import (
 	"bytes"
-	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"path/filepath"
 	"slices"
-	"time"
 
-	"github.com/plimsoll/plimsoll/internal/autoscaling"
-	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/reports"
 )
-
-func (r *run) newHeader(command runlog.Command) runlog.Header {
-	h := runlog.Header{
-		Command:    command,
-		Plimsoll:   r.Version,
-		RunID:      rand.Text()[:12],
-		Started:    time.Now().UTC(),
-		Simulated:  r.bed.simulated,
-		Machine:    r.bed.machine(),
-		File:       r.bed.file,
-		FileSHA256: r.subject.hash(),
-		Build:      r.bed.build,
-		Goal:       r.bed.goal,
-	}
-	if d := r.bed.deployed; d != nil {
-		h.Build, h.Goal.Pods = d.Build(), d.Replicas()
-	}
-	if around := r.bed.around; around != nil {
-		r.bed.goal, h.Goal = autoscaling.WithPod(r.bed.goal, *around), autoscaling.WithPod(h.Goal, *around)
-		if command == runlog.Tune {
-			h.Goal = autoscaling.WithScalers(h.Goal, *around)
-		}
-		h.Around, _ = json.Marshal(redact.Value(r.secrets, around)) // if that fails, the report says that autoscalers are not known
-	}
-	return h
-}
 
 // newLog begins a log in a folder of its own.
 func (r *run) newLog() (err error) {
@@ -54,10 +24,26 @@ func (r *run) newLog() (err error) {
 	return err
 }
 
+// rewriteHeader saves a header that has changed since the log was begun. A resumed log keeps its header, because an
+// earlier release may have written that log.
+func (r *run) rewriteHeader() error {
+	if r.log == nil || r.goal().ResumedAt > 0 {
+		return nil
+	}
+	if err := r.log.Replace(r.contents.Header, r.contents.Trials); err != nil {
+		return err
+	}
+	r.showLog()
+	return nil
+}
+
+// record tells an event that the log keeps. The event is on the disk before any other listener hears of it.
+func (r *run) record(e event.Event) error { return event.All(r.WithoutSecrets(r.writeLog), r.Tell)(e) }
+
 // showLog may fail, as Windows does while another run writes the log at the top. That is no reason to end this run.
 func (r *run) showLog() {
 	if err := r.Reports.ShowLog(r.folder, r.contents.Header.Command); err != nil {
-		r.tell.Notice(fmt.Sprintf("the log of this run is only in %s: %v", r.folder, err))
+		r.Tell.Notice(fmt.Sprintf("the log of this run is only in %s: %v", r.folder, err))
 	}
 }
 

@@ -1,131 +1,140 @@
 package session
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
-	"github.com/plimsoll/plimsoll/internal/production"
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/evidence"
-	"github.com/plimsoll/plimsoll/internal/store/runlog"
-	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
-	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// ProductionRate is the value of Config.Rate that asks for the peak rate of the live workload.
-const ProductionRate = "production"
-
-// Production returns the source from which a command with this config reads production. The source is a copy, so it
-// does not know of a Prometheus that the session finds later.
-func (c Config) Production() evidence.Source {
-	// Most pipelines don't look for a Prometheus, because their verdict must not change when somebody installs one.
-	wantsPrometheus := !c.Yes || c.Learn || c.asksForPeak()
-	source := evidence.Source{
-		Cluster:       c.Cluster,
-		Metrics:       production.Metrics{Prometheus: c.Prometheus, RateQuery: c.RateQuery, Histogram: c.Histogram},
-		MayDiscover:   c.FindsPrometheus && wantsPrometheus,
-		Discovery:     c.discovery,
-		Histories:     c.histories,
-		Untouched:     c.Untouched,
-		Ignored:       c.Uncompared,
-		MayScrapePods: c.learns(),
-		FromManifests: len(c.Release.Manifests) > 0,
-	}
-	if c.next != nil {
-		source.ReleaseNamespace = c.next.Namespace
-	}
-	return source
-}
-
-// findPrometheus gives the session the Prometheus that has metrics of w, unless the user has named one. If none is
-// found, the run goes on without.
-func (s *session) findPrometheus(ctx context.Context, w scenarios.Workload) {
-	namespace, _ := s.Cluster.Namespace() // the next step reports what is wrong
-	t, err := deployed.ParseTarget(cmp.Or(s.Production().ProductionNamespace(w), w.Namespace, namespace), w.Object)
-	if err == nil && t.Namespace != "" {
-		s.findPrometheusOf(ctx, production.Workload{Namespace: t.Namespace, Kind: t.Name, Name: t.Object})
-	}
-}
-
-// findPrometheusOf gives the session the Prometheus that has metrics of one of the workloads. The session keeps the
-// outcome, so that it searches only once.
-func (s *session) findPrometheusOf(ctx context.Context, workloads ...production.Workload) {
-	source := s.Production().DiscoverPrometheus(ctx, s.prompt, s.tell, workloads...)
-	s.Prometheus = source.Metrics.Prometheus
-	s.discovery = source.Discovery
-}
-
 // newCollector returns the collector that reads production for the workload of bed.
-func (s *session) newCollector(subject subject, bed *testbed) *evidence.Collector {
+func (s *session) newCollector(tested *subject.Subject, bed *testbed.Testbed) *evidence.Collector {
 	return evidence.NewCollector(s.Production(), evidence.Tested{
-		File:               bed.file,
-		FilePath:           subject.path,
-		Pods:               subject.pods,
-		Goal:               bed.goal,
-		Deployed:           bed.deployed,
-		Undeployed:         bed.undeployed,
-		IsRelease:          s.next != nil,
-		IsEntry:            bed.nodes != nil,
-		HasPast:            bed.hasPast,
-		Known:              bed.known,
-		Autoscalers:        bed.snapshot(),
-		CanTestAutoscalers: bed.coexist != nil,
+		File:               bed.File,
+		FilePath:           tested.Path,
+		Pods:               tested.Pods,
+		Goal:               bed.Goal,
+		Deployed:           bed.Deployed,
+		Undeployed:         bed.Undeployed,
+		IsRelease:          s.Next != nil,
+		IsEntry:            bed.Nodes != nil,
+		HasPast:            bed.HasPast,
+		Known:              bed.Known,
+		Autoscalers:        bed.Snapshot(),
+		CanTestAutoscalers: bed.Coexist != nil,
 	})
 }
 
-// readRequestCost reads what a request costs in production, and adds the remarks of that reading to the testbed. The
-// run of the version before reads nothing.
-func (r *run) readRequestCost(ctx context.Context, p plan) error {
-	if p.before {
-		return nil
+// readProduction reads what a request costs in production, and what the live Pods use, before the first trial changes
+// anything.
+func (r *run) readProduction(ctx context.Context) error {
+	if !r.plan.Before {
+		remarks, err := r.evidence.ReadRequestCost(ctx, r.plan.Command, r.plan.Search)
+		if err != nil {
+			return err
+		}
+		r.bed.Warnings = append(r.bed.Warnings, remarks.Warnings...)
+		r.bed.Notes = append(r.bed.Notes, remarks.Notes...)
 	}
-	remarks, err := r.evidence.ReadRequestCost(ctx, p.command, p.Search)
-	r.bed.warnings = append(r.bed.warnings, remarks.Warnings...)
-	r.bed.notes = append(r.bed.notes, remarks.Notes...)
-	return err
+	if r.comparesWithProduction() && len(r.bed.Members) == 0 {
+		r.history = r.evidence.ReadBeforeTrials(ctx, r.plan.Command)
+	}
+	return r.coverAssumedTraffic(ctx)
 }
 
-// readLiveUsage reads the CPU and memory usage of production before the first trial changes anything. If the traffic
-// is assumed, a command that is not a search takes the usage of the live Pods as the minimum of each limit.
-func (r *run) readLiveUsage(ctx context.Context, p plan) (err error) {
-	assumed := len(r.bed.file.Traffic.Assumed) > 0
-	if r.comparesWithProduction(p) && len(r.bed.members) == 0 {
-		r.history = r.evidence.ReadBeforeTrials(ctx, p.command)
-	} else if assumed {
+// coverAssumedTraffic reads what the live Pods use if the traffic is assumed, because that traffic may be far too
+// light. A command that is not a search takes that usage as the minimum of each limit.
+func (r *run) coverAssumedTraffic(ctx context.Context) (err error) {
+	if len(r.bed.File.Traffic.Assumed) == 0 {
+		return nil
+	}
+	if !r.comparesWithProduction() || len(r.bed.Members) > 0 {
 		r.evidence.ReadCurrentUsage(ctx)
 	}
-	needsMinimums := r.bed.deployed != nil && !p.Search && assumed
-	if needsMinimums {
-		r.bed.goal, err = r.evidence.RaiseMinimums(r.bed.goal)
+	if r.bed.Deployed != nil && !r.plan.Search {
+		r.bed.Goal, err = r.evidence.RaiseMinimums(r.bed.Goal)
 	}
-	return err
+	return fault.BadInput(err)
 }
 
 // comparesWithProduction reports whether the run holds its values against what the live Pods have needed.
-func (r *run) comparesWithProduction(p plan) bool { return recommends(p.command) || r.next != nil }
+func (r *run) comparesWithProduction() bool { return r.plan.Recommends() || r.Next != nil }
 
-// recommends reports whether the command ends with recommended requests and limits.
-func recommends(command runlog.Command) bool {
-	return command == runlog.Tune || command == runlog.Envelope
+// collectorsOfCopies returns the collectors of the workloads that are tested in a copy. The trials leave the live Pods
+// of those workloads alone, so the Pods can still be read.
+func (r *run) collectorsOfCopies() []*evidence.Collector {
+	var collectors []*evidence.Collector
+	for _, one := range append([]*run{r}, r.members...) {
+		if one.TestsCopy(one.bed.File.Workload) {
+			collectors = append(collectors, one.evidence)
+		}
+	}
+	return collectors
 }
 
-// reviewAgainstProduction adds to an answer what production means for its values: warnings, notes, and perhaps a doubt
-// that takes back the confirmation.
-func (r *run) reviewAgainstProduction(trials []trial.Trial, a answer) {
-	values := a.values()
-	values.OnlyTested = slices.ContainsFunc(values.Parts, func(p trial.Result) bool { return p.OnlyTested })
-	if len(r.members) > 0 || values.Settings == nil {
-		return
+// resumedTrials returns the trials of the log, and gives the last of them the facts that production shows today. The
+// search may end without a new trial, and the logs of earlier versions know nothing of production.
+func (r *run) resumedTrials(ctx context.Context) []trial.Trial {
+	trials := slices.Clone(r.contents.Trials)
+	for i := range trials {
+		r.addToEvidence(trials[i].Observation)
+		if r.Uncompared {
+			trials[i].Observation.Live = nil
+		}
 	}
-	review := r.evidence.Review(trials, *values)
-	if review.Doubt != "" {
-		a.doubt(review.Doubt)
+	if len(trials) == 0 {
+		return trials
 	}
-	values.OnlyTested = review.OnlyTested
-	values.Warnings = append(values.Warnings, review.Warnings...)
-	values.Notes = append(values.Notes, review.Notes...)
-	if note := r.evidence.DescribeCPUPerRequest(r.bed.goal, trials); note != "" && values.Verified {
-		values.Notes = append(values.Notes, note)
+	for _, c := range r.collectorsOfCopies() {
+		c.ReadAfterResume(ctx)
 	}
+	if facts := r.liveFacts(); len(facts) > 0 {
+		trials[len(trials)-1].Observation.Live = facts
+	}
+	return trials
+}
+
+// addToEvidence adds what a trial has observed, such as a JVM, to the evidence about production. Each workload of an
+// application gets its own part of the observation.
+func (r *run) addToEvidence(o trial.Observation) {
+	if len(r.members) == 0 {
+		r.evidence.Live.AddTrial(o)
+	}
+	for i, m := range r.members {
+		w := r.contents.Header.Goal.Application.Workloads[i]
+		m.evidence.Live.AddTrial(trial.Observation{
+			Programs: trial.OwnOf(w, o.Programs, func(p *trial.Program) *string { return &p.Container }),
+			JVMs:     trial.OwnOf(w, o.JVMs, func(container *string) *string { return container }),
+			Live:     trial.OwnOf(w, o.Live, containerOf),
+		})
+	}
+}
+
+// liveFacts returns what production has shown so far. For an application it returns the facts of all workloads.
+func (r *run) liveFacts() (all []trial.LiveUse) {
+	if len(r.members) == 0 {
+		return r.evidence.Live.Facts()
+	}
+	for i, m := range r.members {
+		w := r.contents.Header.Goal.Application.Workloads[i]
+		all = append(all, trial.QualifiedIn(w, m.liveFacts(), containerOf)...)
+	}
+	return all
+}
+
+// containerOf returns a pointer to the container name of a fact, through which the workload's name is added or removed.
+func containerOf(use *trial.LiveUse) *string { return &use.Container }
+
+// watchedUsage returns what the live Pods have used during the trials.
+func (r *run) watchedUsage() (all []trial.LiveUse) {
+	for _, l := range r.bed.Goal.Limits {
+		if use := r.evidence.Live.Usage(l.Limit); use.Amount > 0 {
+			all = append(all, use)
+		}
+	}
+	return all
 }

@@ -5,32 +5,84 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"time"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+	"github.com/plimsoll/plimsoll/tuner"
 )
 
-// resume continues the log of an earlier search. It keeps the log's budget, unless the config gives another.
+// findUnfinished finds the search that --resume continues. The subject gets the goal with which that search was begun,
+// so that the plan shows what will be sent, and the Pods of the run get their deadlines from it.
+func (c *search) findUnfinished(tested *subject.Subject) (err error) {
+	oldHash := tested.HashWith(c.Choices.InOldHash())
+	if c.resumed, err = c.Reports.Unfinished(tested.Hash(), oldHash); err != nil {
+		return err
+	}
+	log, err := runlog.Open(filepath.Join(c.resumed, reportdir.LogName))
+	if err != nil {
+		return nil // resumeLog reports the error
+	}
+	begun := log.Header.Goal
+	if log.Header.FileSHA256 != tested.Hash() { // then only the hash tells of --raise-only
+		begun.Tuning.RaiseOnly = tested.File.Tuning.RaiseOnly
+	}
+	if err := c.Choices.CheckResumable(begun.Tuning); err != nil {
+		return fault.BadInput(err)
+	}
+	tested.Application.Resume(begun.Application)
+	c.launch.Resume(tested, begun)
+	files, tunings := tested.Files(), c.resumeTunings(&begun)
+	if begun.Tuning.MemoryLimit != "" && len(files) == len(tunings) { // the first releases kept no choices
+		for i, file := range files {
+			file.Tuning = *tunings[i]
+		}
+	}
+	tested.File.Tuning.MaxTime = begun.Tuning.MaxTime
+	tested.File.Tuning.MaxTrials = begun.Tuning.MaxTrials
+	return nil
+}
+
+// resumeTunings puts the flags that a resumed search accepts over the goal with which it was begun. It returns the
+// tunings of that goal, in the order of Subject.Files.
+func (c *search) resumeTunings(begun *trial.Goal) []*scenarios.Tuning {
+	all := []*scenarios.Tuning{&begun.Tuning}
+	if a := begun.Application; a != nil {
+		for i := range a.Workloads {
+			all = append(all, &a.Workloads[i].Goal.Tuning)
+		}
+	}
+	for _, t := range all {
+		*t = c.Choices.Over(*t)
+	}
+	begun.Tuning.MaxTrials = cmp.Or(c.MaxTrials, begun.Tuning.MaxTrials)
+	begun.Tuning.MaxTime = cmp.Or(c.MaxTime, begun.Tuning.MaxTime)
+	return all
+}
+
+// resume continues the log of an earlier search. It keeps the goal of that log, but for what may have changed since.
 func (c *search) resume(r *run) error {
 	if err := r.resumeLog(c.resumed); err != nil {
 		return err
 	}
-	r.contents.Header.Goal.LeastWindow = r.bed.goal.LeastWindow // the counters may have another source now
-	if !r.bed.simulated && !r.bed.goal.FillsHeaps {             // it was begun on a copy, and goes on with --live
-		r.contents.Header.Goal.FillsHeaps = false
+	begun, now := &r.contents.Header.Goal, r.bed.Goal
+	begun.LeastWindow = now.LeastWindow      // the counters may have another source now
+	if !r.bed.Simulated && !now.FillsHeaps { // it was begun on a copy, and goes on with --live
+		begun.FillsHeaps = false
 	}
-	if r.contents.Header.Goal.Heaps == nil { // an earlier version did not look for them
-		r.contents.Header.Goal.Heaps = r.bed.goal.Heaps
+	if begun.Heaps == nil { // an earlier version did not look for them
+		begun.Heaps = now.Heaps
 	}
-	if job := r.contents.Header.Goal.Job; job != nil && r.bed.goal.Job != nil { // --ignore-production may have come or gone
-		job.LastRun = r.bed.goal.Job.LastRun
+	if begun.Job != nil && now.Job != nil { // --ignore-production may have come or gone
+		begun.Job.LastRun = now.Job.LastRun
 	}
-	t := &r.contents.Header.Goal.Tuning
-	t.MaxTrials, t.MaxTime = cmp.Or(c.MaxTrials, t.MaxTrials), cmp.Or(c.MaxTime, t.MaxTime)
-	c.stopPileUp(tuningsOf(&r.contents.Header.Goal))
+	c.resumeTunings(begun)
 	return nil
 }
 
@@ -42,7 +94,7 @@ func (r *run) resumeLog(folder string) error {
 		return fault.BadInput(fmt.Errorf("--resume: %w", err))
 	}
 	if contents.Repair != nil {
-		r.tell.Notice(fmt.Sprintf("%s: %v", path, *contents.Repair))
+		r.Tell.Notice(fmt.Sprintf("%s: %v", path, *contents.Repair))
 	}
 	if err = sameSearch(path, contents.Header, r.contents.Header); err == nil {
 		err = r.Reports.PointLatest(folder)
@@ -51,7 +103,9 @@ func (r *run) resumeLog(folder string) error {
 		return errors.Join(err, log.Close())
 	}
 	contents.Header.Goal.ResumedAt = len(contents.Trials)
-	r.folder, r.log, r.contents = folder, log, contents
+	r.folder = folder
+	r.log = log
+	r.contents = contents
 	r.showLog()
 	return nil
 }
@@ -74,4 +128,28 @@ func sameSearch(path string, was, is runlog.Header) error {
 			path, baseline.MachineText(was.Machine))
 	}
 	return nil
+}
+
+// soaksToGoOn are the long soak, the one that confirms, and one to spare.
+const soaksToGoOn = 3
+
+// howToGoOn returns a sentence with the flags that let the next soak last twice as long as the last one. It returns ""
+// unless the budget has ended that soak.
+func howToGoOn(tuning scenarios.Tuning, trials []trial.Trial) string {
+	var soak trial.Trial
+	for _, t := range trials {
+		if t.Step.Soak() {
+			soak = t
+		}
+	}
+	spent := tuner.Counted(trials)
+	if soak.Step.Settle == nil || (len(soak.Observation.Kills) > 0 && spent < tuning.MaxTrials) {
+		return ""
+	}
+	budget := (tuning.MaxTime + 2*soak.Elapsed + 10*time.Minute).Round(10 * time.Minute)
+	flags := fmt.Sprintf("--resume --max-time %.0fm", budget.Minutes())
+	if spent+soaksToGoOn > tuning.MaxTrials {
+		flags += fmt.Sprintf(" --max-trials %d", spent+soaksToGoOn)
+	}
+	return ". To go on with a longer soak, run the same command with " + flags
 }

@@ -3,24 +3,18 @@ package session
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"math"
-	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/autoscaling"
-	"github.com/plimsoll/plimsoll/internal/display/shell"
-	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
-	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
-	"github.com/plimsoll/plimsoll/internal/session/survey"
+	"github.com/plimsoll/plimsoll/internal/session/launch"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
+	"github.com/plimsoll/plimsoll/internal/session/untested"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
-	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -33,131 +27,120 @@ type TuneConfig struct {
 	// Resume continues the newest unfinished search of the same file.
 	Resume bool
 	Start  scenarios.Start
-	// CPURequest replaces tuning.cpu_request, unless it is empty.
-	CPURequest scenarios.CPURequest
 	// From is a saved search, whose result is tested first.
 	From      string
 	MaxTrials int
 	MaxTime   time.Duration
 }
 
-// mostSearches limits how often a search starts over because another version was deployed.
-const mostSearches = 3
+// mostVersions limits how many versions one command tests, if others are deployed while it runs.
+const mostVersions = 3
 
 // Tune finds requests and limits, and confirms them. The result is nil if no trial could begin, and after a dry run.
 func Tune(ctx context.Context, c TuneConfig, ask Ask, listen event.Listener) (*Result, error) {
-	if err := c.CheckMemoryFlags(); err != nil {
-		return nil, err
-	}
 	s := newSession(c.Config, ask, listen)
-	subject, err := s.readSubject(ctx)
+	tested, err := s.Read(ctx)
 	if err != nil {
-		return s.withProductionsValues(ctx, nil, nil, err)
+		return s.fallBack(ctx, nil, nil, err)
 	}
-	c.overrideMemory(subject.tunings())
-	result, err := s.tune(ctx, c, subject)
-	return s.withProductionsValues(ctx, &subject.file, result, withLack(err, subject.file.Traffic))
+	var result *Result
+	search, err := c.newSearch(&tested)
+	if err == nil {
+		s.FitSavedRoutes(tested)
+		result, err = s.tuneDeployedVersion(ctx, &tested, search)
+	}
+	return s.fallBack(ctx, &tested.File, result, withLoginLack(err, tested.File.Traffic))
 }
 
-func (s *session) tune(ctx context.Context, c TuneConfig, subject subject) (_ *Result, err error) {
-	c.planLaunch(&subject)
-	if err := errors.Join(c.override(&subject.file.Tuning), c.overrideCPURequest(&subject)); err != nil {
-		return nil, fault.BadInput(err)
-	}
-	if subject.work().runsToEnd && (c.Start != "" || c.From != "") {
-		return nil, fault.BadInput(errors.New("the search for a Job begins with generous limits: leave out --start and --from"))
-	}
-	subject.forSearch()
-	if err := trial.NewGoal(subject.file).CheckEnoughHits(); err != nil {
-		return nil, fault.BadInput(err)
-	}
-	search := &search{TuneConfig: c, pods: subject.pods, launch: subject.launch}
-	if c.Resume {
-		if search.resumed, err = c.Reports.Unfinished(subject.hash()); err != nil {
-			return nil, err
-		}
-		if log, err := runlog.Open(filepath.Join(search.resumed, reportdir.LogName)); err == nil { // resuming reports the error
-			subject.application.resume(log.Header.Goal.Application)
-			subject.launch.resume(&subject, log.Header.Goal)
-			if err := c.resumeMemory(&subject, log.Header.Goal); err != nil {
-				return nil, err
-			}
-			// The Pods of the run get their deadlines before the log is continued.
-			subject.file.Tuning.MaxTime = cmp.Or(c.MaxTime, log.Header.Goal.Tuning.MaxTime)
-			subject.file.Tuning.MaxTrials = cmp.Or(c.MaxTrials, log.Header.Goal.Tuning.MaxTrials) // the plan of a Job promises it
-		}
-	}
+// tuneDeployedVersion runs the search. If another version is deployed meanwhile, that run ends and keeps its folder,
+// and the new version gets a run of its own.
+func (s *session) tuneDeployedVersion(ctx context.Context, tested *subject.Subject, c *search) (*Result, error) {
 	var last *Result
-	for searches := 1; ; searches++ {
-		result, err := s.run(ctx, subject, search)
-		for errors.Is(err, errOtherShare) && fault.KindOf(err) != fault.Restore {
-			if err := os.RemoveAll(result.Folder); err != nil {
-				return nil, err
-			}
-			s.again = true
-			subject.unsaved = false
-			subject.launch.share(&subject)
-			result, err = s.run(ctx, subject, search)
-		}
-		last = cmp.Or(result, last) // what was measured is reported, also if the next search can't begin
-		if !errors.Is(err, deployed.ErrDeployed) || fault.KindOf(err) == fault.Restore || searches == mostSearches {
+	for versions := 1; ; versions++ {
+		result, err := s.run(ctx, tested, c)
+		last = cmp.Or(result, last) // what was measured is reported, also if the next run can't begin
+		if !errors.Is(err, deployed.ErrDeployed) || fault.KindOf(err) == fault.Restore || versions == mostVersions {
 			return last, err
 		}
-		s.tell.Notice(fmt.Sprintf("%v\nThe search starts over: the earlier trials tested another version", err))
-		search.resumed, s.again, subject.unsaved = "", true, false
+		s.Tell.Notice(fmt.Sprintf("%v\nThe search starts over: the earlier trials tested another version", err))
+		c.resumed = ""
+		tested.Unsaved = false
 	}
 }
 
-// override puts the config over the file's tuning section.
-func (c TuneConfig) override(t *scenarios.Tuning) error {
+// fallBack gives a search that has no values to apply those of production. file is nil if it could not be read.
+func (s *session) fallBack(ctx context.Context, file *scenarios.File, result *Result, err error) (*Result, error) {
+	ended := untested.Search{
+		Reader: s.Reader, File: file, Err: err, Agreed: s.saidYes, Opened: s.opened, Watched: s.watched,
+	}
+	if result != nil {
+		ended.Report = &result.Report
+		ended.Folder = result.Folder
+	}
+	if err = ended.FallBack(ctx); result == nil && ended.Report != nil {
+		result = &Result{Judgement: trial.Inconclusive, Report: *ended.Report, Folder: ended.Folder}
+	}
+	return result, err
+}
+
+// search is the command tune.
+type search struct {
+	TuneConfig
+	// resumed is the folder of the search that goes on. It is empty if a new search begins.
+	resumed string
+	// pods share the load of the file.
+	pods int
+	// launch is nil unless the load is a multiple of production's peak. sizingTrials have shown that its Pods suffice.
+	launch       *launch.Sizing
+	sizingTrials []trial.Trial
+}
+
+// newSearch puts the flags of tune over the subject, and returns the search for that subject.
+func (c TuneConfig) newSearch(tested *subject.Subject) (*search, error) {
+	if err := c.overrideBudget(&tested.File); err != nil {
+		return nil, fault.BadInput(err)
+	}
+	tested.ForSearch(c.Choices)
+	search := &search{TuneConfig: c, pods: tested.Pods}
+	if c.TestsCopy(tested.File.Workload) && tested.Application == nil { // others get the whole load of a launch
+		search.launch = launch.Begin(tested)
+	}
+	if err := trial.NewGoal(tested.File).CheckEnoughHits(); err != nil {
+		return nil, fault.BadInput(err)
+	}
+	if c.Resume {
+		return search, search.findUnfinished(tested)
+	}
+	return search, nil
+}
+
+// overrideBudget puts Start, MaxTrials and MaxTime over the tuning of the file.
+func (c TuneConfig) overrideBudget(file *scenarios.File) error {
+	saysHowToBegin := c.Start != "" || c.From != ""
 	switch {
-	case c.Resume && (c.Start != "" || c.From != ""):
+	case c.Resume && saysHowToBegin:
 		return errors.New("--resume continues a search as it was begun; leave out --start and --from, or --resume")
 	case !slices.Contains([]scenarios.Start{"", scenarios.Ample, scenarios.Current, scenarios.Conservative}, c.Start):
 		return fmt.Errorf("--start: %q given; allowed: ample, current, conservative", c.Start)
 	case c.MaxTrials < 0 || c.MaxTime < 0:
 		return errors.New("--max-trials and --max-time must be above 0")
+	case file.Job != nil && saysHowToBegin:
+		return errors.New("the search for a Job begins with generous limits: leave out --start and --from")
 	}
-	t.Start, t.MaxTrials, t.MaxTime = cmp.Or(c.Start, t.Start), cmp.Or(c.MaxTrials, t.MaxTrials), cmp.Or(c.MaxTime, t.MaxTime)
+	t := &file.Tuning
+	t.Start = cmp.Or(c.Start, t.Start)
+	t.MaxTrials = cmp.Or(c.MaxTrials, t.MaxTrials)
+	t.MaxTime = cmp.Or(c.MaxTime, t.MaxTime)
 	return nil
 }
 
-// overrideCPURequest puts c.CPURequest over the tuning of each workload.
-func (c TuneConfig) overrideCPURequest(s *subject) error {
-	if !slices.Contains([]scenarios.CPURequest{"", scenarios.WarmUsage, scenarios.FullNode}, c.CPURequest) {
-		return fmt.Errorf("--cpu-request: %q given; allowed: warm, full-node", c.CPURequest)
-	}
-	for _, t := range s.tunings() {
-		t.CPURequest = cmp.Or(c.CPURequest, t.CPURequest)
-	}
-	s.given += shell.Flag("--cpu-request", string(c.CPURequest))
-	return nil
+func (c *search) plan() testbed.Plan {
+	p := testbed.SearchPlan(c.pods)
+	p.Launch = c.launch.Planned()
+	return p
 }
 
-type search struct {
-	TuneConfig
-	// resumed is the folder of the search that goes on; empty: a new one begins.
-	resumed string
-	// pods share the load of the file.
-	pods int
-	// launch is nil unless the load is a multiple of production's peak.
-	launch *launch
-}
-
-func (c *search) plan() plan {
-	trials := cluster.Trials{Search: true, Replicas: c.pods, Expect: expectSearch, Launch: c.launch.planned()}
-	if c.launch != nil {
-		trials.Replicas = c.launch.today
-	}
-	return plan{command: runlog.Tune, Trials: trials}
-}
-
-func expectSearch(g trial.Goal) cluster.Estimate {
-	trials, load := tuner.Expect(g)
-	return cluster.Estimate{Trials: trials, Time: min(load+time.Duration(trials)*cluster.AroundTrial(g), g.Tuning.MaxTime)}
-}
-
-func (c *search) openLog(r *run) (err error) {
+func (c *search) openLog(ctx context.Context, r *run) (err error) {
 	if c.From != "" {
 		if r.contents.Header.Goal.Earlier, err = earlierResult(c.From, r.bed); err != nil {
 			return fault.BadInput(fmt.Errorf("--from: %w", err))
@@ -167,25 +150,64 @@ func (c *search) openLog(r *run) (err error) {
 		if err = c.resume(r); !errors.Is(err, deployed.ErrDeployed) {
 			return err
 		}
-		r.tell.Notice(err.Error())
+		r.Tell.Notice(err.Error())
+	}
+	if c.sizingTrials, err = c.launch.FindPods(ctx, r.forLaunch()); err != nil {
+		return err
 	}
 	return r.newLog()
 }
 
 func (c *search) runTrials(ctx context.Context, r *run) (Result, error) {
-	goal, known := r.contents.Header.Goal, r.resumedTrials(ctx)
-	trials, last, err := tuner.Search(ctx, goal, slices.Clip(known), r.bed.runner, r.bed.clock, func(t trial.Trial) error {
+	trials, last, err := c.runSearch(ctx, r)
+	values := last.Result
+	r.watched = r.watchedUsage()
+	values.Lacks = r.lackOf(values.Verified, trials)
+	if own := r.bed.OwnCalls; own != nil && *own != "" {
+		values.Warnings = append(values.Warnings, *own)
+	}
+	r.decideMembers(ctx, values)
+	if len(values.Unsettled) > 0 {
+		values.Why += howToGoOn(r.goal().Tuning, trials)
+		last.Reason = values.Why
+	}
+	err = errors.Join(err, r.decideSearch(ctx, trials, values))
+	if err == nil {
+		err = launch.TryWholeLoad(ctx, r.forLaunch(), values)
+	}
+	err = errors.Join(err, r.record(event.TrialsEnded{Result: &last}))
+	r.contents.Header.Machine = r.bed.Machine()
+	judgement := judgeSearch(*values)
+	if err == nil && judgement == trial.Pass {
+		judgement, err = r.coexist(ctx, *values)
+	}
+	if err != nil {
+		judgement = trial.Inconclusive
+	}
+	return Result{Judgement: judgement, Report: reportdir.ReportOf(r.contents)}, err
+}
+
+// runSearch runs the trials that the tuner chooses. The last step has a result, even if an error has ended the trials.
+func (c *search) runSearch(ctx context.Context, r *run) (trials []trial.Trial, last trial.Step, err error) {
+	goal := r.goal()
+	known := r.resumedTrials(ctx)
+	record := func(t trial.Trial) error {
 		known = append(known, t)
-		next := tuner.Decide(goal, known)
-		if err := r.record(event.TrialEnded{Trial: t, Next: &next}); err != nil {
+		if err := r.record(event.TrialEnded{Trial: t, Next: new(tuner.Decide(goal, known))}); err != nil {
 			return err
 		}
 		if lengths, left := fittedText(goal, r.contents.Trials); lengths != "" {
-			r.tell.Detail(lengths)
-			r.tell.Status(left)
+			r.Tell.Detail(lengths)
+			r.Tell.Status(left)
 		}
 		return nil
-	})
+	}
+	for _, t := range c.sizingTrials { // these had the load of the search, so they are its first trials
+		err = errors.Join(err, record(t))
+	}
+	if trials = slices.Clip(known); err == nil {
+		trials, last, err = tuner.Search(ctx, goal, trials, r, r.bed.Clock, record)
+	}
 	switch {
 	case last.Result != nil:
 	case ctx.Err() != nil:
@@ -194,114 +216,47 @@ func (c *search) runTrials(ctx context.Context, r *run) (Result, error) {
 		last = tuner.Abandon(goal, trials, err.Error())
 		last.Result.ByError = true
 	}
-	r.watched, last.Result.Lacks = r.watchedUsage(), r.lackOf(last.Result.Verified, trials)
-	if own := r.bed.ownCalls; own != nil && *own != "" {
-		last.Result.Warnings = append(last.Result.Warnings, *own)
-	}
-	r.finishMembers(ctx, last.Result)
-	if len(last.Result.Unsettled) > 0 {
-		last.Result.Why += c.howToGoOn(r, trials)
-		last.Reason = last.Result.Why
-	}
-	r.finish(ctx, trials, recommended{last.Result})
-	r.fitAutoscalers(last.Result, max(r.subject.pods, 1)*goal.Replicas)
-	last.Result.Warnings, last.Result.Notes = append(last.Result.Warnings, r.bed.warnings...), append(last.Result.Notes, r.bed.notes...)
-	if untested := r.tryAdvice(ctx, last.Result); untested != nil {
-		unconfirm(last.Result, "a setting of the runtime contradicts these limits, and the soak with another setting did not finish")
-		err = errors.Join(err, untested)
-	}
-	if err == nil {
-		err = r.tryLaunch(ctx, last.Result)
-	}
-	err = errors.Join(err, r.record(event.TrialsEnded{Result: &last}))
-	r.contents.Header.Machine = r.bed.machine()
-	judgement := judgeSearch(*last.Result)
-	if err == nil && judgement == trial.Pass {
-		judgement, err = r.coexist(ctx, *last.Result)
-	}
-	if err != nil {
-		judgement = trial.Inconclusive
-	}
-	return Result{Judgement: judgement, Report: reportdir.ReportOf(r.contents)}, err
+	return trials, last, err
 }
 
-// howToGoOn names the command whose soak may last twice as long as the last one. It is empty unless the budget ended that soak.
-func (c *search) howToGoOn(r *run, trials []trial.Trial) string {
-	var soak trial.Trial
-	for _, t := range trials {
-		if t.Step.Soak() {
-			soak = t
+// decideMembers reviews each workload of an application that has new values, and makes the result from their parts.
+func (r *run) decideMembers(ctx context.Context, values *trial.Result) {
+	a := r.goal().Application
+	if a == nil {
+		return
+	}
+	for i, m := range r.members {
+		if part := &values.Parts[i]; part.Outcome != trial.Kept {
+			m.contents.Trials = a.Trials(i, r.contents.Trials)
+			v := m.reviewValues(ctx, m.contents.Trials, part)
+			v.addedPods = m.fitAutoscalers(part, a.Workloads[i].Goal.Pods)
+			v.decideValues(part)
 		}
 	}
-	tuning := r.contents.Header.Goal.Tuning
-	spent := tuner.Counted(trials)
-	if soak.Step.Settle == nil || len(soak.Observation.Kills) > 0 && spent < tuning.MaxTrials {
-		return ""
-	}
-	flags := fmt.Sprintf("--resume --max-time %.0fm", (tuning.MaxTime + 2*soak.Elapsed + 10*time.Minute).Round(10*time.Minute).Minutes())
-	if spent+soaksToGoOn > tuning.MaxTrials {
-		flags += fmt.Sprintf(" --max-trials %d", spent+soaksToGoOn)
-	}
-	return ". To go on with a longer soak, run the same command with " + flags
+	*values = a.Result(values.Parts)
 }
 
-// soaksToGoOn are the long soak, the one that confirms, and one to spare.
-const soaksToGoOn = 3
-
-// fitAutoscalers completes the result with what its autoscalers need, as they were when the search began. pods share the stated load.
-func (r *run) fitAutoscalers(result *trial.Result, pods int) {
-	var around autoscaling.Snapshot
-	measured := autoscaling.FromTrials(r.contents.Header.File, r.contents.Trials, *result)
-	if measured != nil && json.Unmarshal(r.contents.Header.Around, &around) == nil {
-		set := autoscaling.Fit(around, measured)
-		result.Autoscalers, result.Conflicts = set.Changes, set.Conflicts
-		if result.Verified {
-			result.Kept = autoscaling.KeptPods(around, measured, pods)
-			r.replayHistory(result, around, measured)
-		}
+// decideSearch reviews the values that the tuner has found, and decides whether they stay confirmed. The error has
+// ended the soak with other settings of the runtimes.
+func (r *run) decideSearch(ctx context.Context, trials []trial.Trial, values *trial.Result) error {
+	v := r.reviewValues(ctx, trials, values)
+	v.addedPods = r.fitAutoscalers(values, max(r.subject.Pods, 1)*r.goal().Replicas)
+	warnings, notes := r.remarks()
+	values.Warnings = append(values.Warnings, warnings...)
+	values.Notes = append(values.Notes, notes...)
+	err := r.tryAdvice(ctx, values)
+	v.lacksAdviceSoak = err != nil
+	v.decideValues(values)
+	for i := range values.Parts {
+		review{application: values}.decideValues(&values.Parts[i])
 	}
+	return err
 }
 
-// replayHistory confirms no values with which the HPA would run more Pods than it did.
-func (r *run) replayHistory(result *trial.Result, around autoscaling.Snapshot, values *autoscaling.Measured) {
-	if played := survey.Replay(r.history, around, values); played.AddsPods() {
-		const why = "the trials passed, but on the usage in its history the HPA would run up to %s more than it did"
-		added := max(played.Added, int(math.Ceil(played.After-played.Before)))
-		unconfirm(result, fmt.Sprintf(why, units.Count(added, "Pod")))
+// forLaunch returns what a launch needs of the run.
+func (r *run) forLaunch() launch.Run {
+	return launch.Run{
+		Subject: r.subject, Bed: r.bed, Log: &r.contents, Tell: r.Tell, Runner: r, SetLoad: r.setLoad,
+		RunExtra: r.runExtra,
 	}
-}
-
-func judgeSearch(r trial.Result) trial.Judgement {
-	switch {
-	case r.Verified && r.Breaks():
-		return trial.Fail
-	case r.Verified && r.Launch != nil:
-		return r.Launch.Verdict()
-	case r.Verified:
-		return trial.Pass
-	case r.Outcome == trial.Infeasible, r.Outcome == trial.Unexplained:
-		return trial.Fail
-	}
-	return trial.Inconclusive
-}
-
-// coexist runs the trial with autoscalers at the confirmed result. It passes if there is none to run. A resumed search keeps its verdict,
-// unless that was doubtful.
-func (r *run) coexist(ctx context.Context, result trial.Result) (trial.Judgement, error) {
-	measured := autoscaling.FromTrials(r.contents.Header.File, r.contents.Trials, result)
-	if r.bed.coexist == nil || measured == nil {
-		return trial.Pass, nil
-	}
-	if measured.LeavesToVPA(r.bed.snapshot()) {
-		r.tell.Notice("no trial with the autoscalers runs, because the VPA keeps setting the values; " +
-			"--coexistence suggested tests one that is bounded")
-		return trial.Pass, nil
-	}
-	var verdict autoscaling.Coexistence
-	if json.Unmarshal(r.contents.Coexistence, &verdict) != nil || verdict.Judgement == trial.Inconclusive {
-		if verdict = r.bed.coexist(ctx, *measured); verdict.Judgement == "" {
-			return trial.Pass, nil // no autoscaler
-		}
-	}
-	return verdict.Judgement, r.record(event.Coexisted{Verdict: verdict})
 }

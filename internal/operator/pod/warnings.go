@@ -8,6 +8,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/operator/api"
 	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/reports"
 )
@@ -15,7 +16,7 @@ import (
 // fileWarnings name what the scenario file says but may not mean. No report has them.
 func fileWarnings(c session.Config) (all []string) {
 	warn := func(text string) { all = append(all, strings.ReplaceAll(text, filepath.Dir(c.File)+"/", "")) }
-	_, _, _ = session.Files{LookupEnv: c.LookupEnv, Warn: warn}.Read(c.File) // the session returns the mistakes
+	_, _, _ = subject.Files{LookupEnv: c.LookupEnv, Warn: warn}.Read(c.File) // the session returns the mistakes
 	return forStatus(all)
 }
 

@@ -14,8 +14,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/manifest"
-	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/release"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
@@ -63,7 +63,7 @@ func (in *interpreter) classifyAll(texts []string, areFlags bool) ([]*argument, 
 // classify sets the kind of an argument.
 func (in *interpreter) classify(a *argument) (err error) {
 	_, isPipe := in.meaning.Piped[a.text]
-	_, isContainer := session.ParseDocker(a.text)
+	_, isContainer := subject.ParseDocker(a.text)
 	info, absent := os.Stat(a.text)
 	switch {
 	case isPipe || (absent == nil && !info.IsDir()):

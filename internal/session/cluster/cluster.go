@@ -199,3 +199,6 @@ func (b *Testbed) Age() time.Duration { return b.workload.Age() }
 func (b *Testbed) Advise(settings trial.Settings) []trial.RuntimeAdvice {
 	return b.workload.Advise(settings)
 }
+
+// Runner returns the runner that sends the load of each trial.
+func (b *Testbed) Runner() *runner.Runner { return b.runner }

@@ -85,6 +85,15 @@ func NewCollector(source Source, tested Tested) *Collector {
 	return &Collector{Live: readings, source: source, tested: tested}
 }
 
+// SetLoad tells the collector that the trials send the traffic of file from now on, and that so many Pods each get that
+// load in production.
+func (c *Collector) SetLoad(file scenarios.File, pods int) {
+	c.tested.File.Traffic = file.Traffic
+	c.tested.File.Scenarios = file.Scenarios
+	c.tested.Pods = pods
+	c.Live.Assumed = len(file.Traffic.Assumed) > 0 && c.tested.isLive()
+}
+
 // ReadBeforeTrials reads the current usage of the live Pods, their memory peaks, and their history in Prometheus. It
 // returns the history. If production is ignored, it reads only the current usage, and returns an empty history.
 //

@@ -52,8 +52,8 @@ type Result struct {
 
 // Tune searches the limits of each workload as each says. The result is nil if nothing could begin.
 func Tune(ctx context.Context, c Config, each session.TuneConfig, ask session.Ask, listen event.Listener) (*Result, error) {
-	if err := each.CheckMemoryFlags(); err != nil {
-		return nil, err
+	if err := each.Choices.Validate(); err != nil {
+		return nil, fault.BadInput(err)
 	}
 	r := &batch{Config: c, command: runlog.Tune, each: each.Config, tune: each, tell: event.All(listen)}
 	return r.all(ctx, ask)

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
-	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -32,17 +32,17 @@ func (r *batch) checkHeaders(ctx context.Context) error {
 		if w.Namespace != "" {
 			w.Kind = scenarios.Kubernetes
 		}
-		if err := session.CheckHeaders(ctx, r.configOf(m), w); err != nil {
+		if err := subject.CheckHeaders(ctx, r.configOf(m), w); err != nil {
 			return fmt.Errorf("%s: %w", m.row.Workload(), err)
 		}
 	}
 	return nil
 }
 
-func (m member) gets(h session.HeaderSource) bool { return h.IsFor(m.row.Namespace, m.row.Name) }
+func (m member) gets(h subject.HeaderSource) bool { return h.IsFor(m.row.Namespace, m.row.Name) }
 
-func (r *batch) headersOf(m member) []session.HeaderSource {
-	return slices.DeleteFunc(slices.Clone(r.each.Headers), func(h session.HeaderSource) bool { return !m.gets(h) })
+func (r *batch) headersOf(m member) []subject.HeaderSource {
+	return slices.DeleteFunc(slices.Clone(r.each.Headers), func(h subject.HeaderSource) bool { return !m.gets(h) })
 }
 
 // headersText has a line of the plan for each secret header.

@@ -16,6 +16,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/reports"
@@ -72,7 +73,7 @@ const mostAsked = 5
 func (r *batch) askForPaths(ctx context.Context, silent []*member) error {
 	for _, m := range silent[:min(len(silent), mostAsked)] {
 		config := r.learning(m)
-		answered, err := session.AskForPaths(ctx, &config, r.tell)
+		answered, err := subject.AskForPaths(ctx, &config, r.tell)
 		if err != nil {
 			return err
 		}
@@ -114,16 +115,16 @@ func (r *batch) learning(m *member) session.Config {
 }
 
 func (r *batch) learn(ctx context.Context, m *member, config session.Config, refusal string) {
-	alone := "plimsoll tune " + config.Object + config.Cluster.ContextFlags(m.row.Namespace) + config.MemoryFlags()
+	alone := "plimsoll tune " + config.Object + config.Cluster.ContextFlags(m.row.Namespace) + config.Choices.String()
 	alone += config.GivenFlags()
 	if refusal != "" {
 		m.row.Why = refusal + ". Test it alone: " + alone
 		return
 	}
-	prepared, err := session.Prepare(ctx, config)
-	m.isSilent = errors.Is(err, session.ErrNoRequests)
+	prepared, err := prepareSearch(ctx, config)
+	m.isSilent = errors.Is(err, errNoRequests)
 	if !r.each.Yes { // a token helps only if the next run can ask for paths
-		m.row.Lacks = session.LackOf(err)
+		m.row.Lacks = subject.LackOf(err)
 	}
 	switch assumed := prepared.File.Traffic.Assumed; {
 	case err != nil:

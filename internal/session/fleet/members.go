@@ -16,8 +16,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/evidence"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/reports"
@@ -145,7 +145,7 @@ func (r *batch) readFiles() (all []member, err error) {
 	} else {
 		paths, err = input.Files([]string{r.Folder}, ".yaml", ".yml")
 	}
-	files := session.Files{LookupEnv: r.each.LookupEnv, Warn: func(string) {}, Lenient: true} // its session warns
+	files := subject.Files{LookupEnv: r.each.LookupEnv, Warn: func(string) {}, Lenient: true} // its session warns
 	for _, path := range paths {
 		named := scenarioName.MatchString(filepath.Base(path))
 		text, _ := input.ReadText(path, nil, input.MaxScenarioFile) // Read has the same error

@@ -9,8 +9,8 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/scan"
-	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/survey"
+	"github.com/plimsoll/plimsoll/internal/session/untested"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -44,7 +44,7 @@ func (r *batch) order(ctx context.Context, client *kubernetes.Client) {
 // survey gives each member the values of production, and puts first those whose values a test may change.
 func (r *batch) survey(ctx context.Context, client *kubernetes.Client) error {
 	scope := survey.Scope{Namespace: r.namespace(client), Selector: r.Selector}
-	ranked, err := session.Survey(ctx, &r.each, scope, false, r.tell)
+	ranked, err := untested.Scan(ctx, &r.each, scope, false, r.tell)
 	if err != nil {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/learn"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -69,7 +70,7 @@ func (r *batch) confirm(ctx context.Context, ask session.Ask) error {
 	case !inCluster || r.each.Yes || r.each.Cluster.DryRun:
 		return nil
 	case ask == nil:
-		return session.ErrNobodyToAsk
+		return subject.ErrNobodyToAsk
 	}
 	return ask(ctx)
 }
@@ -127,7 +128,9 @@ func (r *batch) hostAndOrigin(m member) (lines []string) {
 
 // pileUp is the line of the plan for a workload with a file of its own, if it gets a pile-up.
 func (r *batch) pileUp(m member) []string {
-	text := cluster.PileUpText(r.each.WithMemoryFlags(m.file))
+	file := m.file
+	file.Tuning = r.each.Choices.Over(file.Tuning)
+	text := cluster.PileUpText(file)
 	if r.command != runlog.Tune || r.each.Cluster.Live || text == "" {
 		return nil
 	}

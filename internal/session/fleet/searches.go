@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/apply"
+	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
@@ -212,4 +213,22 @@ func LatestOfMany(d reportdir.Dir, say func(string)) []string {
 	}
 	say("this uses the workloads of " + path)
 	return []string{path}
+}
+
+// HowToApply returns the command that applies the values of a fleet, and what it does. Both are empty without values.
+func HowToApply(result Result) (command, does string) {
+	if result.Dir == "" {
+		return "", ""
+	}
+	apply := "plimsoll apply" + shell.Flag("", filepath.Join(result.Dir, ReportName))[1:] + " --to ."
+	switch confirmed := Confirmed(result.Report, result.Dir); {
+	case len(Untested(result.Report)) > 0:
+		return apply + " --branch new-sizes --allow untested",
+			"in your Git checkout, commits each workload; without --allow, only the confirmed ones"
+	case len(confirmed) == 0:
+		return "", ""
+	case IsLearned(result.Report):
+		return apply + " --branch new-sizes", "in your Git checkout, commits each workload"
+	}
+	return apply + " --pull-request", "in your Git checkout, opens a pull request for each workload"
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
@@ -155,7 +156,7 @@ func conclude(row *reports.FleetRow, result *session.Result, err error, cut, sto
 		step := result.Report.Result
 		short = cut && (step != nil && step.Result != nil && step.Result.Outcome == trial.BudgetSpent || result.Report.Check != nil && result.Judgement == trial.Inconclusive)
 	}
-	row.Lacks = cmp.Or(row.Lacks, session.LackOf(err))
+	row.Lacks = cmp.Or(row.Lacks, subject.LackOf(err))
 	restored := fault.KindOf(err) != fault.Restore
 	switch {
 	case errors.Is(err, owners.ErrSkipped):

@@ -2,7 +2,6 @@ package learn
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,9 +18,6 @@ import (
 // maxAttempts limits how often the expected statuses are fitted to the copy: for its first replies, for its first
 // load, and once to spare. Removing a route is always worth another attempt, because the routes are finite.
 const maxAttempts = 3
-
-// ErrRoutesChanged ends a run whose routes have changed, so that the run starts over with the new routes.
-var ErrRoutesChanged = errors.New("some routes don't work in the copy")
 
 // Trial is what one trial has shown of the copy.
 type Trial struct {
@@ -43,20 +39,20 @@ type Refusal struct {
 }
 
 // Fit adapts the routes to the replies that the copy has given in a trial. If routes have changed, it tells the user,
-// updates the scenario file unless KeepsFile is true, and returns ErrRoutesChanged. If too few requests would be left,
-// it keeps the routes and returns a Refusal. It returns nil for both if the run can go on as it is.
-func (t *Traffic) Fit(shown Trial, tell event.Listener) (*Refusal, error) {
+// and updates the scenario file unless KeepsFile is true. If too few requests would be left, it keeps the routes and
+// returns a Refusal.
+func (t *Traffic) Fit(shown Trial, tell event.Listener) (_ *Refusal, changed bool) {
 	o := shown.Observation
 	covered := t.Seen.Covered()
 	after, changes := t.Seen.After(o, shown.AtMaxLimits)
 	t.coveredAtFirst = max(t.coveredAtFirst, covered)
 	if doubt, refused := after.Refused(t.coveredAtFirst, o, shown.Copy); refused {
-		return &Refusal{Doubt: doubt, Changes: changes}, nil
+		return &Refusal{Doubt: doubt, Changes: changes}, false
 	}
 	keepsStatuses := len(changes) == 0 || t.attempts >= maxAttempts
 	if after.Covered() == covered && keepsStatuses {
 		t.Fitted = o.Load != nil && len(o.Kills) == 0
-		return nil, nil
+		return nil, false
 	}
 	if after.Covered() < min(covered, production.EnoughCovered) {
 		t.Lack = cmp.Or(t.Lack, shown.Lack)
@@ -64,30 +60,26 @@ func (t *Traffic) Fit(shown Trial, tell event.Listener) (*Refusal, error) {
 	t.Seen = after
 	t.changes = append(t.changes, changes...)
 	t.attempts++
-	t.NeedsRestart = true
-	t.announceRestart(changes, tell)
+	t.announceChanges(changes, tell)
 	if t.KeepsFile() {
-		return nil, ErrRoutesChanged
+		return nil, true
 	}
 	if err := t.rewriteFile(); err != nil {
 		tell.Notice(err.Error())
 	}
-	return nil, ErrRoutesChanged
+	return nil, true
 }
 
-// announceRestart tells the user that the test starts over. The notice names the first change and counts the others.
-func (t *Traffic) announceRestart(changes []string, tell event.Listener) {
+// announceChanges tells the user that the trial is repeated. The notice names the first change, and counts the rest.
+func (t *Traffic) announceChanges(changes []string, tell event.Listener) {
 	summary := strings.Join(changes, "\n")
 	if len(changes) > 1 {
 		tell.Detail(summary)
 		summary = fmt.Sprintf("%s; and %s", changes[0], units.Count(len(changes)-1, "more route"))
 	}
-	tell.Notice(fmt.Sprintf("%s\nthe test starts over, with the routes of %s of production's requests",
+	tell.Notice(fmt.Sprintf("%s\nthe trial is repeated, with the routes of %s of production's requests",
 		summary, units.Percent(t.Seen.Covered())))
 }
-
-// HasChanged reports whether Fit has changed any route.
-func (t *Traffic) HasChanged() bool { return t.attempts > 0 }
 
 // KeepsFile reports whether changes to the routes hold for this run only, and stay out of the scenario file. That is
 // so if the user may have edited the file, or if a later run with a token or with data will need all routes.

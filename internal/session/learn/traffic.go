@@ -20,8 +20,6 @@ type Traffic struct {
 	FromEarlierRun bool
 	// Fitted is true once a trial with load has shown that no more routes have to change.
 	Fitted bool
-	// NeedsRestart is true if the routes have changed, and the run has to start over. The run resets it when it does.
-	NeedsRestart bool
 	// Lack says why routes were left out, if a flag can bring them back. Otherwise it is empty.
 	Lack trial.Lack
 

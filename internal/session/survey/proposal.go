@@ -107,7 +107,7 @@ func (w workload) goal(s autoscaling.Snapshot) (trial.Goal, error) {
 	if err != nil {
 		return goal, err
 	}
-	goal.Tuning.MemoryLimit = cmp.Or(w.from.MemoryLimit, goal.Tuning.MemoryLimit)
+	goal.Tuning = w.from.Choices.Over(goal.Tuning)
 	goal.Minimums = append(w.decision.Minimums(goal.Before), w.decision.ConfirmedRequests(goal.Before)...)
 	return autoscaling.WithScalers(autoscaling.WithPod(goal, s), s).Within(s.Ranges()...)
 }

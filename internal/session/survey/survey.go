@@ -26,6 +26,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production"
+	"github.com/plimsoll/plimsoll/internal/sizing/choices"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -113,8 +114,8 @@ type Sources struct {
 	Earlier deployed.Reading
 	// File has the user's settings for Scope.Only; nil: the defaults.
 	File *scenarios.File
-	// MemoryLimit replaces tuning.memory_limit, unless it is empty.
-	MemoryLimit scenarios.MemoryLimit
+	// Choices are the flags that replace the tuning of the file, or the default tuning.
+	Choices choices.Given
 	// Watched is what Scope.Only has used while a test was tried. Without a day of evidence, that may
 	// raise its requests, and never lowers them.
 	Watched []trial.LiveUse

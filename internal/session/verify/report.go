@@ -9,6 +9,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -25,7 +26,7 @@ func (c Config) readReportOrFile(listen event.Listener) (reports.Run, error) {
 	if _, err := os.Stat(path); c.File == "" && errors.Is(err, fs.ErrNotExist) {
 		return reports.Run{File: defaultFile(c.Object)}, nil
 	}
-	files := session.Files{
+	files := subject.Files{
 		LookupEnv: c.LookupEnv,
 		Stdin:     c.Stdin,
 		Warn:      redacted(listen).Notice,

@@ -149,19 +149,20 @@ func (d Dir) latest(file string, fits func(path string) bool, say func(string)) 
 	return "", fault.BadInput(fmt.Errorf("there is nothing to report in %s yet; --report-dir names another directory", d))
 }
 
-// Unfinished is the folder of the newest unfinished search of the scenario file with this hash. If all have ended, it is that of the
-// newest, which may go further with a larger budget.
-func (d Dir) Unfinished(hash string) (folder string, err error) {
+// Unfinished returns the folder of the newest unfinished search that has one of these hashes. If all have ended, it
+// returns that of the newest, which may go further with a larger budget.
+func (d Dir) Unfinished(hashes ...string) (folder string, err error) {
 	if err := d.keepTop(); err != nil {
 		return "", fault.BadInput(fmt.Errorf("--resume: %w", err))
 	}
 	for _, path := range d.pathsOf(LogName) {
 		contents, err := runlog.Open(path)
-		if err == nil && contents.Header.Command == runlog.Tune && contents.Header.FileSHA256 == hash && unfinished(contents) {
+		h := contents.Header
+		if err == nil && h.Command == runlog.Tune && slices.Contains(hashes, h.FileSHA256) && unfinished(contents) {
 			return filepath.Dir(path), nil
 		}
 	}
-	return d.NewestOf(runlog.Tune, hash)
+	return d.NewestOf(runlog.Tune, hashes...)
 }
 
 // unfinished: killed, interrupted, or ended without an answer.

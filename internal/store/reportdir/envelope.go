@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"path/filepath"
+	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/sizing/envelope"
@@ -36,10 +37,11 @@ func unendedEnvelope(c runlog.Contents, why error) (reports.Run, error) {
 	return EnvelopeReport(c, found, result), nil
 }
 
-// NewestOf is the folder of the newest run of command with the scenario file of this hash.
-func (d Dir) NewestOf(command runlog.Command, hash string) (folder string, err error) {
+// NewestOf is the folder of the newest run of command that has one of these hashes.
+func (d Dir) NewestOf(command runlog.Command, hashes ...string) (folder string, err error) {
 	for _, path := range d.pathsOf(LogName) {
-		if c, err := runlog.Open(path); err == nil && c.Header.Command == command && c.Header.FileSHA256 == hash {
+		c, err := runlog.Open(path)
+		if err == nil && c.Header.Command == command && slices.Contains(hashes, c.Header.FileSHA256) {
 			return filepath.Dir(path), nil
 		}
 	}

@@ -49,6 +49,30 @@ func (l *Log) begin(path string, header Header) error {
 	return syncDir(filepath.Dir(path))
 }
 
+// Replace makes the log hold only this header and these trials. If the process dies meanwhile, the file holds either
+// all of the old content or all of the new.
+func (l *Log) Replace(header Header, trials []trial.Trial) error {
+	path := l.file.Name()
+	next, err := Create(path+".new", header)
+	if err != nil {
+		return err
+	}
+	for _, t := range trials {
+		err = errors.Join(err, next.Append(t))
+	}
+	if err = errors.Join(err, next.Close()); err != nil {
+		return errors.Join(err, os.Remove(path+".new"))
+	}
+	if err := errors.Join(l.Close(), os.Rename(path+".new", path)); err != nil { // Windows replaces no open file
+		return fmt.Errorf("replace run log: %w", err)
+	}
+	reopened, _, err := Resume(path)
+	if err == nil {
+		*l = *reopened
+	}
+	return err
+}
+
 // Append returns once trial is on the disk. After an error the log is as it was before; if even that fails, every later Append
 // fails too. Trials must come in order.
 func (l *Log) Append(tr trial.Trial) error {

@@ -335,3 +335,22 @@ func TestAnOlderLogGoesOnInTodaysFormat(t *testing.T) {
 		t.Errorf("a log that a newer plimsoll resumed: %v", err)
 	}
 }
+
+func TestReplaceKeepsTheLogOpen(t *testing.T) {
+	path, _ := written(t, fullTrial(1))
+	l, contents, err := Resume(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	contents.Header.FileSHA256 = "another"
+	if err := errors.Join(l.Replace(contents.Header, contents.Trials), l.Append(fullTrial(2))); err != nil {
+		t.Fatal(err)
+	}
+	if got, err := Open(path); err != nil || got.Header.FileSHA256 != "another" || len(got.Trials) != 2 {
+		t.Errorf("%v: the hash %q and %d trials", err, got.Header.FileSHA256, len(got.Trials))
+	}
+	if _, _, err := Resume(path); !errors.Is(err, ErrLocked) {
+		t.Errorf("the new file is not locked: %v", err)
+	}
+}

@@ -16,6 +16,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/fleet"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/test/kube"
@@ -73,11 +74,11 @@ func TestSilentServicesBehindTraefik(t *testing.T) {
 	s.loadPlimsoll(t)
 	s.visitWithToken(t, s.startTraefik(t), "/api/items/new", "/items/sold")
 
-	header, err := session.ParseHeaderSource("api/Authorization=Bearer secret:tester/token")
+	header, err := subject.ParseHeaderSource("api/Authorization=Bearer secret:tester/token")
 	if err != nil {
 		t.Fatal(err)
 	}
-	report, said := s.tuneNamespace(t, session.Config{Headers: []session.HeaderSource{header}})
+	report, said := s.tuneNamespace(t, session.Config{Headers: []subject.HeaderSource{header}})
 	for _, part := range []string{"GET /items/new", "GET /items/sold", "the host name shop.example", "it is a gateway",
 		"/stock/Authorization=env:"} {
 		if !strings.Contains(said, part) {

@@ -3,6 +3,7 @@ package load
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
@@ -22,7 +23,10 @@ func ForTrials(send runner.LoadFunc, waiting []scenarios.Hit, notice func(string
 	}
 	return func(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
 		first := plan.Traffic
-		first.Hits, first.Command = waiting, nil
+		first.Command = nil
+		first.Hits = slices.DeleteFunc(slices.Clone(first.Hits), func(h scenarios.Hit) bool { // routes may have changed
+			return !slices.ContainsFunc(waiting, func(w scenarios.Hit) bool { return w.Name == h.Name })
+		})
 		err := runner.Hits(ctx, send, first, plan.Addresses, func(text string) { notice("✓ " + text) })
 		switch {
 		case err == nil:

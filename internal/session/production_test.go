@@ -1,0 +1,62 @@
+package session
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/production/live"
+	"github.com/plimsoll/plimsoll/internal/session/evidence"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
+	"github.com/plimsoll/plimsoll/internal/store/runlog"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+const mib, week = 1 << 20, 7 * 24 * time.Hour
+
+var appMemory = trial.Limit{Container: "app", Resource: trial.Memory}
+
+func memoryUse(kind trial.LiveKind, amount int64) []trial.LiveUse {
+	return []trial.LiveUse{{Limit: appMemory, Kind: kind, Amount: amount * mib, Covers: week, Source: "it"}}
+}
+
+// livePods use 400Mi.
+type livePods struct{ evidence.Deployed }
+
+func (p *livePods) LiveUse(context.Context) ([]trial.LiveUse, error) {
+	return memoryUse(trial.LiveUsage, 400), nil
+}
+
+func (p *livePods) LivePeaks(context.Context) ([]trial.LiveUse, error) {
+	return memoryUse(trial.LivePeak, 420), nil
+}
+
+func (p *livePods) LiveHeaps(_ context.Context, container string) ([]live.Heap, error) {
+	return []live.Heap{{Container: container, Covers: week, Data: 30 * mib, Size: 300 * mib}}, nil
+}
+
+// liveRun has read production once. Today's memory limit is 1Gi.
+func liveRun(t *testing.T, pods *livePods, ignored bool) *run {
+	today := trial.Settings{{Container: "app", Resources: scenarios.Resources{MemoryLimit: scenarios.GiB}}}
+	goal := trial.Goal{Before: today, Limits: []trial.Searched{{Limit: appMemory}}}
+	s := newSession(Config{Uncompared: ignored}, nil, nil)
+	r := s.newRun(&subject.Subject{}, testbed.Plan{}, &testbed.Testbed{Goal: goal, Deployed: pods})
+	r.evidence.ReadBeforeTrials(t.Context(), runlog.Tune)
+	return r
+}
+
+func TestAResumedSearchLearnsOfTheLivePods(t *testing.T) {
+	for ignored, want := range map[bool]int{false: 3, true: 0} { // usage, held, and the peak of a Pod that is gone
+		r := liveRun(t, &livePods{}, ignored)
+		r.contents.Trials = []trial.Trial{{Observation: trial.Observation{Live: memoryUse(trial.LivePeak, 500)}}}
+		got := r.resumedTrials(t.Context())[0].Observation.Live
+		if len(got) != want || (want > 0 && (got[0].Amount != 400*mib || got[2].Amount != 500*mib)) {
+			t.Errorf("ignored %v: the search sees %+v", ignored, got)
+		}
+		if logged := r.contents.Trials[0].Observation.Live; len(logged) != 1 {
+			t.Errorf("ignored %v: the log has %+v", ignored, logged)
+		}
+	}
+}
