@@ -122,6 +122,7 @@ func TestSidekiq(t *testing.T) {
 
 // The hook is the one that init writes, and the worker's code names another Redis.
 func TestRailsJobsThatAreRetriedOrDiscardedFail(t *testing.T) {
+	tier.Integration(t)
 	t.Parallel()
 	if _, err := os.Stat("/usr/share/doc/ruby-activejob"); err != nil {
 		t.Skip("Active Job is missing: test/workers/install.sh")
