@@ -24,8 +24,10 @@ func takeDocker(c *cobra.Command, config *session.Config) {
 	if !flags.TakesApplications {
 		f.String("entry", "", "with a Compose file: the `service` that gets the load")
 	}
-	f.StringVar(&flags.Service, "service", "", "with a Compose file: the `service` that gets the load, and the only one that is measured")
-	f.Uint16Var(&flags.Port, "port", 0, "with an image or a Compose file: the `port` inside the container (default: the only port that it declares)")
+	f.StringVar(&flags.Service, "service", "",
+		"with a Compose file: the `service` that gets the load, and the only one that is measured")
+	f.Uint16Var(&flags.Port, "port", 0,
+		"with an image or a Compose file: the `port` inside the container (default: the only port that it declares)")
 	f.StringSliceVar(&config.Docker.With, "with", nil, "with a Compose file: also start these `services`")
 	f.StringSliceVar(&config.Docker.Without, "without", nil, "with a Compose file: do not start these `services`")
 	f.StringSliceVar(&config.Docker.Empty, "empty", nil, "with a Compose file: mounted `folders` or external volumes that start empty, instead of as a copy")

@@ -20,7 +20,7 @@ func (r *run) tryAdvice(ctx context.Context, result *trial.Result) error {
 		return nil
 	}
 	all := b.Advise(result.Settings)
-	left := r.contents.Header.Goal.Tuning.MaxTime - b.Goal.Fitted(r.contents.Trials).Scenario(b.Goal.Tuning.Confirm).Duration()
+	left := r.goal().Tuning.MaxTime - b.Goal.Fitted(r.contents.Trials).Scenario(b.Goal.Tuning.Confirm).Duration()
 	for _, t := range r.contents.Trials {
 		left -= t.Elapsed
 	}
@@ -31,7 +31,8 @@ func (r *run) tryAdvice(ctx context.Context, result *trial.Result) error {
 	case left < 0:
 		withhold(all, result, "There was no time left to test another value: raise --max-time")
 	default:
-		return b.Follow(ctx, result.Settings, func(with *testbed.Testbed) error { return r.soakWith(ctx, all, with, result) })
+		soak := func(with *testbed.Testbed) error { return r.soakWith(ctx, all, with, result) }
+		return b.Follow(ctx, result.Settings, soak)
 	}
 	return nil
 }
@@ -45,8 +46,8 @@ func withhold(all []trial.RuntimeAdvice, result *trial.Result, why string) {
 
 // soakWith adds the advice to result if b, which follows it, passes the soak. An error, such as an alarm or a deploy, ends the run.
 func (r *run) soakWith(ctx context.Context, all []trial.RuntimeAdvice, b *testbed.Testbed, result *trial.Result) error {
-	step := trial.Step{Purpose: trial.Confirm, Settings: result.Settings, Scenario: b.Goal.Tuning.Confirm, Fresh: true, Whole: true,
-		Reason: "settings of the runtimes contradict these limits: a soak with " + advised(all)}
+	step := trial.Step{Purpose: trial.Confirm, Settings: result.Settings, Scenario: b.Goal.Tuning.Confirm, Fresh: true,
+		Whole: true, Reason: "settings of the runtimes contradict these limits: a soak with " + advised(all)}
 	for _, l := range b.Goal.Limits {
 		if l.Resource == trial.Memory && b.Goal.FillsHeaps { // an advised heap must fit when it is full
 			step.FullHeaps = append(step.FullHeaps, l.Container)

@@ -35,11 +35,13 @@ func (s *session) readBefore(ctx context.Context, path string, now scenarios.Fil
 		return nil, fmt.Errorf("--before: %w", err)
 	}
 	if file.Workload.Kind != now.Workload.Kind {
-		s.Tell.Notice(fmt.Sprintf("--before is not used: %s has a workload of kind %s, and this file one of kind %s", path, file.Workload.Kind, now.Workload.Kind))
+		s.Tell.Notice(fmt.Sprintf("--before is not used: %s has a workload of kind %s, and this file one of kind %s",
+			path, file.Workload.Kind, now.Workload.Kind))
 		return nil, nil
 	}
 	if image := subject.SharedImage(ctx, file.Workload, now.Workload); image != "" {
-		s.Tell.Notice("--before is not used: both versions name the image " + image + ". If the versions differ, their images need different names (docs/docker.md)")
+		s.Tell.Notice("--before is not used: both versions name the image " + image +
+			". If the versions differ, their images need different names (docs/docker.md)")
 		return nil, nil
 	}
 	s.Secrets = s.Secrets.With(file.Secrets())
@@ -64,7 +66,8 @@ func (c *check) compareWithBefore(ctx context.Context, r *run, report *reports.R
 	}
 	r.Tell.Notice("now the version before, " + c.before.Path)
 	goal := baseline.Goal{Goal: report.Goal, FailOnTooLarge: c.FailOnTooLarge, MaxTime: c.MaxTime}
-	was, err := r.session.run(ctx, c.before, &checkBefore{check{CheckConfig: CheckConfig{MaxTime: c.MaxTime}}, r.folder})
+	command := &checkBefore{check{CheckConfig: CheckConfig{MaxTime: c.MaxTime}}, r.folder}
+	was, err := r.session.run(ctx, c.before, command)
 	if was != nil {
 		goal.Baseline = was.Report.Trials
 	}

@@ -100,10 +100,12 @@ func steadySLOs(file scenarios.File) []scenarios.SLO {
 func isP99(slo scenarios.SLO) bool { return slo.IsOverall(0.99) }
 
 func (c *climb) plan() testbed.Plan {
-	return testbed.Plan{Command: runlog.Capacity, TakesURL: true, Trials: cluster.Trials{Budget: c.MaxTime, Stretch: true, Expect: func(g trial.Goal) cluster.Estimate {
+	expect := func(g trial.Goal) cluster.Estimate {
 		trials, load := capacity.Expect(g)
 		return cluster.Estimate{Trials: trials, Time: load + 2*cluster.RolloutTime} // most trials keep their Pods
-	}}}
+	}
+	trials := cluster.Trials{Budget: c.MaxTime, Stretch: true, Expect: expect}
+	return testbed.Plan{Command: runlog.Capacity, TakesURL: true, Trials: trials}
 }
 
 func (c *climb) openLog(_ context.Context, r *run) error { return r.newLog() }

@@ -135,7 +135,8 @@ func (c *check) otherMachine(b *testbed.Testbed) string {
 
 // nodesUnknown is true if both ran in a cluster, and one of the two users may not read nodes.
 func (c *check) nodesUnknown(b *testbed.Testbed) bool {
-	return c.earlier != nil && b.Nodes != nil && c.earlier.Machine.Kernel == "" && (c.earlier.Machine.Cores == 0 || b.Machine().Cores == 0)
+	return c.earlier != nil && b.Nodes != nil && c.earlier.Machine.Kernel == "" &&
+		(c.earlier.Machine.Cores == 0 || b.Machine().Cores == 0)
 }
 
 func (c *check) goal(g trial.Goal) baseline.Goal {
@@ -150,10 +151,12 @@ func (c *check) goal(g trial.Goal) baseline.Goal {
 }
 
 func (c *check) plan() testbed.Plan {
-	return testbed.Plan{Command: runlog.Check, Trials: cluster.Trials{Budget: c.MaxTime, Replicas: c.pods, Expect: func(g trial.Goal) cluster.Estimate {
+	expect := func(g trial.Goal) cluster.Estimate {
 		trials, load := baseline.Expect(c.goal(g))
 		return cluster.Estimate{Trials: trials, Time: load + time.Duration(trials)*cluster.AroundTrial(g)}
-	}}}
+	}
+	trials := cluster.Trials{Budget: c.MaxTime, Replicas: c.pods, Expect: expect}
+	return testbed.Plan{Command: runlog.Check, Trials: trials}
 }
 
 func (c *check) openLog(_ context.Context, r *run) error {
@@ -175,7 +178,8 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 	trials, err := r.measure(ctx, c.MaxTime, func(ctx context.Context, runner trial.Runner, clock func() time.Duration, record trial.Recorder) ([]trial.Trial, error) {
 		return baseline.Run(ctx, goal, runner, clock, record)
 	})
-	goal.Goal = r.bed.Goal                                             // learned routes may have changed in the first trial
+	goal.Goal = r.bed.Goal // learned routes may have changed in the first trial
+
 	if how := c.otherMachine(r.bed); how != "" && c.BaselineIfItFits { // known only now that Pods have run
 		goal.Baseline = nil
 		r.Tell.Notice("--baseline: the Pods ran on another kind of node, so nothing is compared with it: " + how)
@@ -201,7 +205,8 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 	}
 	tune := c.TuneCommand(*r.subject, r.bed.File.Workload.Namespace)
 	if c.first {
-		report.Next = &reports.Next{Command: tune, Time: testbed.SearchPlan(c.pods).Expect(r.bed.Goal.Fitted(trials)).Time}
+		search := testbed.SearchPlan(c.pods).Expect(r.bed.Goal.Fitted(trials))
+		report.Next = &reports.Next{Command: tune, Time: search.Time}
 	} else if c.File != "-" && len(c.Piped) == 0 { // a pipe can't be read again
 		report.TuneCommand = tune
 	}

@@ -19,7 +19,8 @@ func earlierResult(path string, b *testbed.Testbed) (*trial.Result, error) {
 	case err != nil:
 		return nil, err
 	case b.Goal.Application != nil:
-		return nil, fmt.Errorf("it is for one workload, and this run tunes %d; choose one with --service", len(b.Members))
+		return nil, fmt.Errorf("it is for one workload, and this run tunes %d; choose one with --service",
+			len(b.Members))
 	case report.Simulated != b.Simulated:
 		return nil, fmt.Errorf("%s and this workload are not both simulated, or both real", path)
 	case report.Result == nil || !report.Result.Result.Verified:

@@ -188,7 +188,8 @@ func (c *envelopeSearch) runTrials(ctx context.Context, r *run) (Result, error) 
 	p := c.search.Plan
 	r.Tell.Status(fmt.Sprintf("about %s: one Pod of %s, then up to %s, at up to %s",
 		units.Count(p.Expect(), "trial"), sizesText(p.CPUs), units.Count(p.MaxReplicas, "replica"), units.Rate(p.MaxRate)))
-	trials, err := r.measure(ctx, c.Plan.Budget, func(ctx context.Context, runner trial.Runner, clock func() time.Duration, record trial.Recorder) ([]trial.Trial, error) {
+	trials, err := r.measure(ctx, c.Plan.Budget, func(ctx context.Context, runner trial.Runner,
+		clock func() time.Duration, record trial.Recorder) ([]trial.Trial, error) {
 		return c.search.Run(ctx, r.contents.Trials, r.bed.WithBusy(runner), clock, record)
 	})
 	found, result := c.search.Conclude(trials, err)

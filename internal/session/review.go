@@ -51,7 +51,8 @@ func (r *run) reviewValues(ctx context.Context, trials []trial.Trial, values *tr
 			values.Notes = append(values.Notes, note)
 		}
 	}
-	if first, found := lists.Find(trials, func(t trial.Trial) bool { return t.Verdict.Judgement == trial.Pass }); found {
+	passed := func(t trial.Trial) bool { return t.Verdict.Judgement == trial.Pass }
+	if first, found := lists.Find(trials, passed); found {
 		v.rareFailure = runner.RareFailure(first, values.At(trials))
 	}
 	if r.bed.Deployed != nil {

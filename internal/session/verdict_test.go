@@ -14,10 +14,15 @@ func TestJudgeSearch(t *testing.T) {
 		result trial.Result
 		want   trial.Judgement
 	}{
-		{trial.Result{Outcome: trial.Derived, Verified: true}, trial.Pass}, {trial.Result{Outcome: trial.BudgetSpent, Verified: true}, trial.Pass},
-		{trial.Result{Outcome: trial.Infeasible}, trial.Fail}, {trial.Result{Outcome: trial.Unexplained}, trial.Fail},
-		{trial.Result{Outcome: trial.NotConfirmed}, trial.Inconclusive}, {trial.Result{Outcome: trial.BudgetSpent}, trial.Inconclusive},
-		{trial.Result{Outcome: trial.NotMeasured}, trial.Inconclusive}, {trial.Result{Outcome: trial.Interrupted}, trial.Inconclusive}, {trial.Result{}, trial.Inconclusive},
+		{trial.Result{Outcome: trial.Derived, Verified: true}, trial.Pass},
+		{trial.Result{Outcome: trial.BudgetSpent, Verified: true}, trial.Pass},
+		{trial.Result{Outcome: trial.Infeasible}, trial.Fail},
+		{trial.Result{Outcome: trial.Unexplained}, trial.Fail},
+		{trial.Result{Outcome: trial.NotConfirmed}, trial.Inconclusive},
+		{trial.Result{Outcome: trial.BudgetSpent}, trial.Inconclusive},
+		{trial.Result{Outcome: trial.NotMeasured}, trial.Inconclusive},
+		{trial.Result{Outcome: trial.Interrupted}, trial.Inconclusive},
+		{trial.Result{}, trial.Inconclusive},
 	} {
 		if got := judgeSearch(c.result); got != c.want {
 			t.Errorf("%+v: %s, want %s", c.result, got, c.want)

@@ -128,7 +128,8 @@ var mayImport = map[string][]string{
 		"kubernetes/objects", "queue/brokers", "process", "production/live"},
 	"workload/kube/copies": {"fault", "scenarios", "trial", "sizing/runtimes", "observer", "kubernetes",
 		"kubernetes/objects", "workload/kube/deployed"},
-	"session/survey": {"owners", "sizing/choices", "fault", "scenarios", "trial", "autoscaling", "kubernetes", "kubernetes/scan",
+	"session/survey": {"owners", "sizing/choices", "fault", "scenarios", "trial",
+		"autoscaling", "kubernetes", "kubernetes/scan",
 		"kubernetes/snapshot", "workload/kube", "production", "production/live", "sizing/policy", "sizing/ranking",
 		"sizing/runtimes", "autoscaling/replay",
 		"workload/kube/deployed"},
@@ -153,7 +154,9 @@ var mayImport = map[string][]string{
 		"workload/kube/copies", "workload/kube/deployed"},
 	"session/event":  {"trial", "autoscaling", "store/runlog", "reports", "session/runner"},
 	"session/runner": {"workload/group", "display/redact", "scenarios", "trial", "trial/metric", "sizing/runtimes", "autoscaling", "observer", "loadgen", "workload"},
-	"reports": {"display/document", "display/printable", "scenarios", "display/units", "trial", "trial/metric", "sizing/baseline", "autoscaling", "autoscaling/replay", "sizing/capacity", "sizing/envelope", "store/oldkeys", "display/shell", "sizing/ranking", "sizing/policy",
+	"reports": {"display/document", "display/printable", "scenarios", "display/units", "trial", "trial/metric",
+		"sizing/baseline", "autoscaling", "autoscaling/replay", "sizing/capacity", "sizing/envelope", "store/oldkeys",
+		"display/shell", "sizing/ranking", "sizing/policy",
 		"sizing/choices"},
 }
 

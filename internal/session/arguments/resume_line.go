@@ -18,7 +18,8 @@ func ResumeLine(args []string) string {
 	line := "plimsoll"
 	for i := 0; i < len(args); i++ {
 		arg := args[i]
-		_, noSource := subject.ParseHeaderSource(strings.TrimPrefix(arg, "--header-from=")) // it only looks like a secret
+		// The source of a header only looks like a secret.
+		_, noSource := subject.ParseHeaderSource(strings.TrimPrefix(arg, "--header-from="))
 		switch name, _, hasValue := strings.Cut(arg, "="); {
 		case unrepeatable.MatchString(arg), redact.New(nil).Text(arg) != arg && noSource != nil:
 			return ""

@@ -21,14 +21,16 @@ import (
 // Application is the workloads behind an entry, before they are opened.
 type Application struct {
 	trial.Application
-	// Files begin with the entry's. All have its traffic and SLOs, the copies' share of its rates, and the replicas of their copies.
+	// Files begin with the entry's. All have its traffic and SLOs, the copies' share of its rates, and the
+	// replicas of their copies.
 	Files []scenarios.File
 }
 
 // readApplication completes entry with the workloads that the selector chooses.
 func (r *Reader) readApplication(ctx context.Context, entry *Subject) error {
 	if selector, err := labels.Parse(r.Selector); err != nil || selector.Empty() {
-		return fault.BadInput(fmt.Errorf("--selector: %q given; write it as for kubectl, like app.kubernetes.io/part-of=shop", r.Selector))
+		return fault.BadInput(fmt.Errorf("--selector: %q given; write it as for kubectl, "+
+			"like app.kubernetes.io/part-of=shop", r.Selector))
 	}
 	if entry.File.Traffic.Queue != nil {
 		return fault.BadInput(errors.New("--selector: a worker can't be the entry of an application; leave it out, to test the worker alone"))
@@ -45,7 +47,9 @@ func (r *Reader) readApplication(ctx context.Context, entry *Subject) error {
 		if err != nil {
 			return err
 		}
-		a.Files, replicas, secrets = append(a.Files, file), append(replicas, max(file.Workload.Replicas, 1)), append(secrets, file.Secrets()...)
+		a.Files = append(a.Files, file)
+		replicas = append(replicas, max(file.Workload.Replicas, 1))
+		secrets = append(secrets, file.Secrets()...)
 		entry.others = fmt.Appendf(entry.others, "\n# %s %q", object, text)
 	}
 	if err := a.keep(r.Keep); err != nil {
@@ -65,7 +69,8 @@ func (a *Application) keep(objects []string) error {
 			return t == named
 		})
 		if err != nil || at < 0 {
-			return fmt.Errorf("--keep: %q is none of the workloads that are copied; write it like %s", object, a.Files[0].Workload.Object)
+			return fmt.Errorf("--keep: %q is none of the workloads that are copied; write it like %s",
+				object, a.Files[0].Workload.Object)
 		}
 		for i := range a.Files[at].Workload.Containers {
 			a.Files[at].Workload.Containers[i].Tune = false
@@ -94,7 +99,8 @@ func (a *Application) Resume(begun *trial.Application) {
 
 // readInner returns the entry's file for another object. If that has a file of its own, whose text is returned too, its sections workload
 // and tuning count.
-func (r *Reader) readInner(ctx context.Context, object string, entry scenarios.File) (file scenarios.File, text []byte, err error) {
+func (r *Reader) readInner(ctx context.Context, object string, entry scenarios.File,
+) (file scenarios.File, text []byte, err error) {
 	c := Config{Object: object, Cluster: r.Cluster}
 	own := Subject{Path: c.ScenarioFile()}
 	if _, missing := os.Stat(own.Path); errors.Is(missing, fs.ErrNotExist) {

@@ -209,7 +209,8 @@ func (c Config) overrideDocker(ctx context.Context, s *Subject, warn func(string
 	if chosen && (len(unlisted) > 0 || len(c.Docker.Files) > 0) {
 		w.Compose = files
 	} else if len(unlisted) > 0 {
-		warn(fmt.Sprintf("warning: \"docker compose up\" reads %s too, and this test does not: add it to workload.compose in %s", unlisted[0], s.Path))
+		warn(fmt.Sprintf("warning: \"docker compose up\" reads %s too, and this test does not: "+
+			"add it to workload.compose in %s", unlisted[0], s.Path))
 	}
 	if c.Rate == ProductionRate {
 		return fault.BadInput(errors.New("--rate production is for a workload in a cluster; write it like 200/s"))
@@ -220,7 +221,8 @@ func (c Config) overrideDocker(ctx context.Context, s *Subject, warn func(string
 	return err
 }
 
-// SharedImage names the image of the entry if both versions have the same name for it, so that the later build has replaced the earlier.
+// SharedImage returns the name of the entry's image if both versions use that name, because the later build has then
+// replaced the earlier. Otherwise it returns "".
 func SharedImage(ctx context.Context, before, now scenarios.Workload) string {
 	nameOf := func(w scenarios.Workload) string {
 		if w.Kind == scenarios.Docker {

@@ -169,5 +169,6 @@ func noPort(object, path string, g scenarios.WorkerGuess) error {
   1. plimsoll init %[1]s --worker %[3]s -o %[2]s%[4]s
   2. In that file, replace each CHANGE_ME and set the rate. It gives the copy a broker of its own
   3. Run this command again
-If it serves requests, "plimsoll init %[1]s -o %[2]s" writes a file in which you can set the port`, object, path, cmp.Or(g.Kind, "KIND"), kinds, name))
+If it serves requests, "plimsoll init %[1]s -o %[2]s" writes a file in which you can set the port`,
+		object, path, cmp.Or(g.Kind, "KIND"), kinds, name))
 }

@@ -63,7 +63,9 @@ func TestSubject(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got := fmt.Sprintf("%s %.4g %s", s.File.Traffic.Hits[0].Path, s.File.PeakRate(), strings.Join(s.File.Traffic.Assumed, " ")); got != c.want {
+			sent := s.File.Traffic
+			got := fmt.Sprintf("%s %.4g %s", sent.Hits[0].Path, s.File.PeakRate(), strings.Join(sent.Assumed, " "))
+			if got != c.want {
 				t.Errorf("%s, want %s", got, c.want)
 			}
 		})

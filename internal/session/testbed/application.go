@@ -17,7 +17,9 @@ func (o Opener) openApplication(ctx context.Context, entry subject.Subject, p Pl
 	files := slices.Clone(entry.Application.Files)
 	for i := range files {
 		t := &files[i].Tuning
-		t.Start, t.MaxTrials, t.MaxTime = entry.File.Tuning.Start, entry.File.Tuning.MaxTrials, entry.File.Tuning.MaxTime
+		t.Start = entry.File.Tuning.Start
+		t.MaxTrials = entry.File.Tuning.MaxTrials
+		t.MaxTime = entry.File.Tuning.MaxTime
 		t.PileUp.Requests = trial.NewGoal(entry.File).PileUpRequests() // only the entry gets them
 	}
 	p.Replicas = 0 // the plan has those of each workload
@@ -25,24 +27,29 @@ func (o Opener) openApplication(ctx context.Context, entry subject.Subject, p Pl
 	if err != nil {
 		return nil, err
 	}
-	b := &Testbed{File: a.Members[0].File(), Goal: a.Goal(), Clock: stopwatch(), Machine: a.Members[0].Nodes.Machine, Close: sync.OnceValue(a.Close)}
+	b := &Testbed{File: a.Members[0].File(), Goal: a.Goal(), Clock: stopwatch(), Machine: a.Members[0].Nodes.Machine,
+		Close: sync.OnceValue(a.Close)}
 	b.Runner = patientOnNodes(a, b.Goal, a.Members[0].Pause, o.Tell.Status)
 	b.sender = a.Members[0].Runner()
 	b.File.Workload.Containers = nil
 	for i, c := range a.Members {
 		m, w := testbedOf(c), a.Workloads[i]
-		b.Members, b.Warnings, b.Notes = append(b.Members, m), append(b.Warnings, m.Warnings...), append(b.Notes, m.Notes...)
-		b.File.Workload.Containers = append(b.File.Workload.Containers,
-			trial.QualifiedIn(w, m.File.Workload.Containers, func(c *scenarios.Container) *string { return &c.Name })...)
+		b.Members = append(b.Members, m)
+		b.Warnings = append(b.Warnings, m.Warnings...)
+		b.Notes = append(b.Notes, m.Notes...)
+		own := trial.QualifiedIn(w, m.File.Workload.Containers, func(c *scenarios.Container) *string { return &c.Name })
+		b.File.Workload.Containers = append(b.File.Workload.Containers, own...)
 		if a.Share*float64(w.Goal.Pods) < 0.999*float64(w.Goal.Replicas) && w.Goal.Pods > 0 {
-			b.Warnings = append(b.Warnings, fmt.Sprintf("%s has fewer replicas now, so at the stated load each gets more than was tested: "+
-				"correct workload.replicas in its file, unless an autoscaler adds them", w.Name))
+			b.Warnings = append(b.Warnings, fmt.Sprintf("%s has fewer replicas now, so at the stated load each gets "+
+				"more than was tested: correct workload.replicas in its file, unless an autoscaler adds them", w.Name))
 		}
 	}
-	b.Warnings, b.Notes = slices.Compact(slices.Sorted(slices.Values(b.Warnings))), slices.Compact(slices.Sorted(slices.Values(b.Notes)))
+	b.Warnings = slices.Compact(slices.Sorted(slices.Values(b.Warnings)))
+	b.Notes = slices.Compact(slices.Sorted(slices.Values(b.Notes)))
 	b.Advise = func(limits trial.Settings) (all []trial.RuntimeAdvice) {
 		for i, w := range a.Workloads {
-			all = append(all, trial.QualifiedIn(w, adviceFor(a, i, limits), func(a *trial.RuntimeAdvice) *string { return &a.Container })...)
+			all = append(all, trial.QualifiedIn(w, adviceFor(a, i, limits),
+				func(a *trial.RuntimeAdvice) *string { return &a.Container })...)
 		}
 		return all
 	}

@@ -59,7 +59,8 @@ func (o Opener) openDocker(ctx context.Context, file scenarios.File, p Plan) (_ 
 		return nil, err
 	}
 	o.Tell.Notice(dockerPlan(engine.Host, source, file, p, originals, risks))
-	options := container.Options{Workload: *w, Originals: originals, Version: o.Version, Say: o.Tell.Notice, NameOf: func(service string) string { return service }}
+	options := container.Options{Workload: *w, Originals: originals, Version: o.Version, Say: o.Tell.Notice,
+		NameOf: func(service string) string { return service }}
 	if len(w.Containers) > 1 {
 		options.NameOf = func(service string) string { return trial.Workload{Name: service}.Qualified(service) }
 	}
@@ -69,21 +70,23 @@ func (o Opener) openDocker(ctx context.Context, file scenarios.File, p Plan) (_ 
 		return nil, err
 	}
 	w.Emulated, w.MaySwap = project.Emulated(), project.MaySwap()
-	b := &Testbed{File: file, Build: project.Build(), Clock: stopwatch(), Machine: func() trial.Machine { return project.Machine }, Boosts: true,
-		Advise: project.Advise, Close: sync.OnceValue(func() error { defer engine.Close(); return project.Close(context.Background()) })}
+	b := &Testbed{File: file, Build: project.Build(), Clock: stopwatch(), Boosts: true, Advise: project.Advise,
+		Machine: func() trial.Machine { return project.Machine },
+		Close:   sync.OnceValue(func() error { defer engine.Close(); return project.Close(context.Background()) })}
 	b.Follow = func(_ context.Context, limits trial.Settings, soak func(*Testbed) error) error {
 		project.FollowAdvice(project.Advise(limits))
 		return soak(b)
 	}
 	if w.MaySwap {
-		b.Warnings = []string{"the engine can't limit swap, so too little memory may pass: turn swap off on its machine"}
+		b.Warnings = []string{"the engine can't limit swap, so too little memory may pass: " +
+			"turn swap off on its machine"}
 	}
 	if err := b.setServices(project); err != nil {
 		return nil, errors.Join(fault.BadInput(err), b.Close())
 	}
 	t := &dockerTrials{project: project}
-	t.Runner = runner.Runner{Workload: project, File: b.File, Goal: b.Goal, Load: t.afterQuiet(runner.Rehearsed(project.Load)), Watch: t.watch,
-		QueryExtreme: p.QueryExtreme, Progress: o.Tell.Progress, SendsRare: p.Search}
+	t.Runner = runner.Runner{Workload: project, File: b.File, Goal: b.Goal, Watch: t.watch, SendsRare: p.Search,
+		Load: t.afterQuiet(runner.Rehearsed(project.Load)), QueryExtreme: p.QueryExtreme, Progress: o.Tell.Progress}
 	b.sender = &t.Runner
 	b.Runner = patientOnNodes(t, b.Goal, pause, o.Tell.Status)
 	return b, nil
@@ -127,7 +130,8 @@ func (b *Testbed) setServices(project *container.Project) error {
 		goal.Heaps, goal.FillsHeaps, goal.Pods = project.Heaps(i), true, 1
 		a.Workloads = append(a.Workloads, trial.Workload{Name: c.Name, Goal: goal, Today: goal.Before})
 		c.Name = project.NameOf(c.Name)
-		b.Members, b.File.Workload.Containers = append(b.Members, &Testbed{File: own, Goal: goal, Machine: b.Machine, Known: project.Configured(i)}), append(b.File.Workload.Containers, c)
+		b.Members = append(b.Members, &Testbed{File: own, Goal: goal, Machine: b.Machine, Known: project.Configured(i)})
+		b.File.Workload.Containers = append(b.File.Workload.Containers, c)
 	}
 	if b.Goal = a.Goal(); len(b.Members) == 1 {
 		b.Goal, b.Known, b.Members = b.Members[0].Goal, b.Members[0].Known, nil

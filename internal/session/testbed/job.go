@@ -19,7 +19,8 @@ import (
 
 // openJob opens a Job, a CronJob or a local command that ends.
 func (o Opener) openJob(ctx context.Context, job subject.Subject, p Plan) (*Testbed, error) {
-	runs := runner.Job{Budget: cmp.Or(p.Budget, job.File.Tuning.MaxTime), Progress: o.Tell.Progress, Heaps: runtimes.Readings{}}
+	runs := runner.Job{Budget: cmp.Or(p.Budget, job.File.Tuning.MaxTime), Progress: o.Tell.Progress,
+		Heaps: runtimes.Readings{}}
 	if job.InCluster() {
 		return o.openClusterJob(ctx, job.File, p, runs)
 	}
@@ -33,9 +34,9 @@ func (o Opener) openClusterJob(ctx context.Context, file scenarios.File, p Plan,
 	}
 	runs.Workload, runs.Goal = j, j.Goal
 	waits := patientOnNodes(runs, j.Goal, pause, o.Tell.Status)
-	return &Testbed{File: j.File, Goal: j.Goal, Runner: waits, Clock: stopwatch(), Close: sync.OnceValue(j.Close), Build: j.Build,
+	return &Testbed{File: j.File, Goal: j.Goal, Runner: waits, Clock: stopwatch(), Close: sync.OnceValue(j.Close),
 		Machine: func() trial.Machine { return trial.Machine{} }, Warnings: j.Warnings, Around: &j.Snapshot,
-		Known: j.Known, HasPast: j.HasRun}, nil
+		Build: j.Build, Known: j.Known, HasPast: j.HasRun}, nil
 }
 
 func (o Opener) openLocalJob(ctx context.Context, file scenarios.File, p Plan, runs runner.Job) (*Testbed, error) {

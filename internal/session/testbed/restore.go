@@ -14,7 +14,8 @@ import (
 // Restore undoes what killed runs left of these objects, or in the container engine if the name is an image or a Compose file. Without
 // names it looks in the engine, if one answers, and in the cluster.
 func Restore(ctx context.Context, c cluster.Config, names []string, everywhere bool, say func(string)) error {
-	objects := slices.DeleteFunc(slices.Clone(names), func(name string) bool { _, is := subject.ParseDocker(name); return is })
+	isDocker := func(name string) bool { _, is := subject.ParseDocker(name); return is }
+	objects := slices.DeleteFunc(slices.Clone(names), isDocker)
 	named := len(objects) < len(names)
 	if len(objects) > 0 && !named {
 		return c.Restore(ctx, objects, everywhere, say)

@@ -25,18 +25,18 @@ import (
 // Simulate returns the testbed of the model that file describes.
 func Simulate(file scenarios.File) *Testbed {
 	model := sim.New(file)
-	return &Testbed{File: file, Goal: trial.NewGoal(file), Runner: model, Simulated: true, Boosts: true, Clock: model.Elapsed,
-		Machine: runlog.ThisMachine, Close: func() error { return nil }}
+	return &Testbed{File: file, Goal: trial.NewGoal(file), Runner: model, Simulated: true, Boosts: true,
+		Clock: model.Elapsed, Machine: runlog.ThisMachine, Close: func() error { return nil }}
 }
 
 // openURL asks first: a rising load ends when the service fails.
 func (o Opener) openURL(ctx context.Context, file scenarios.File, p Plan) (*Testbed, error) {
 	if !p.TakesURL {
-		return nil, fault.BadInput(fmt.Errorf("limits of a workload of kind %q can't be changed or read; \"plimsoll load\" judges its response times",
-			file.Workload.Kind))
+		return nil, fault.BadInput(fmt.Errorf("limits of a workload of kind %q can't be changed or read; "+
+			"\"plimsoll load\" judges its response times", file.Workload.Kind))
 	}
-	o.Tell.Notice(fmt.Sprintf("%s gets more and more requests, up to %s, until it fails. Do this only to a service that may fail",
-		file.Traffic.URL, units.Rate(file.PeakRate())))
+	o.Tell.Notice(fmt.Sprintf("%s gets more and more requests, up to %s, until it fails. "+
+		"Do this only to a service that may fail", file.Traffic.URL, units.Rate(file.PeakRate())))
 	if err := o.Confirm(ctx); err != nil {
 		return nil, err
 	}
@@ -55,14 +55,15 @@ func (o Opener) openCluster(ctx context.Context, file scenarios.File, p Plan) (*
 }
 
 func testbedOf(c *cluster.Testbed) *Testbed {
-	b := &Testbed{File: c.File(), Goal: c.Goal, Runner: c, Clock: stopwatch(), Machine: c.Nodes.Machine, Close: sync.OnceValue(c.Close),
-		Warnings: c.Warnings, Notes: slices.Concat(c.Notes, hiddenStalls(c.File().Traffic)), watchBusy: func() func(trial.Observation) *float64 { return c.Nodes.Busy },
+	b := &Testbed{
+		File: c.File(), Goal: c.Goal, Runner: c, Clock: stopwatch(), Machine: c.Nodes.Machine,
+		Warnings: c.Warnings, Notes: slices.Concat(c.Notes, hiddenStalls(c.File().Traffic)),
 		Boosts: c.Disposable, Advise: c.Advise, Coexist: c.Coexist, Around: c.Snapshot, Deployed: c, Nodes: c.Nodes,
-		Known: c.Configured, HasPast: c.Age() > policy.EnoughPast, Replies: c.Replies, EmptyVolumes: c.EmptyVolumes}
-	b.OwnCalls = c.OwnCalls
-	b.Version = trial.Release{Deployed: c.IsDeployed(), Replaced: c.ReplacedImages()}
-	b.Undeployed = !c.IsDeployed()
-	b.sender = c.Runner()
+		Known: c.Configured, HasPast: c.Age() > policy.EnoughPast, Replies: c.Replies, EmptyVolumes: c.EmptyVolumes,
+		OwnCalls: c.OwnCalls, Version: trial.Release{Deployed: c.IsDeployed(), Replaced: c.ReplacedImages()},
+		Undeployed: !c.IsDeployed(), Close: sync.OnceValue(c.Close), sender: c.Runner(),
+		watchBusy: func() func(trial.Observation) *float64 { return c.Nodes.Busy },
+	}
 	if c.FollowAdvice != nil {
 		b.Follow = func(_ context.Context, limits trial.Settings, soak func(*Testbed) error) error {
 			c.FollowAdvice(c.Advise(limits))
@@ -76,7 +77,8 @@ func testbedOf(c *cluster.Testbed) *Testbed {
 const closeTime = time.Minute
 
 // LoadedFromHere is for workloads outside a cluster. read returns the counters of one container.
-func (o Opener) LoadedFromHere(file scenarios.File, goal trial.Goal, w workload.Workload, read func(observer.Target) (observer.Sample, error), p Plan) *Testbed {
+func (o Opener) LoadedFromHere(file scenarios.File, goal trial.Goal, w workload.Workload,
+	read func(observer.Target) (observer.Sample, error), p Plan) *Testbed {
 	watch := func(targets func() []observer.Target) runner.Watching { return observer.Start(targets(), read) }
 	sender := &runner.Runner{Workload: w, File: file, Goal: goal, Watch: watch, Load: runner.Rehearsed(loadgen.Run),
 		QueryExtreme: p.QueryExtreme, Progress: o.Tell.Progress, SendsRare: p.Search}
@@ -87,7 +89,8 @@ func (o Opener) LoadedFromHere(file scenarios.File, goal trial.Goal, w workload.
 			ctx, cancel := context.WithTimeout(context.Background(), closeTime)
 			defer cancel()
 			if err := w.Close(ctx); err != nil {
-				return fault.NotRestored(fmt.Errorf("the workload may not be cleaned up; the next run does it: %w", err))
+				const text = "the workload may not be cleaned up; the next run does it: %w"
+				return fault.NotRestored(fmt.Errorf(text, err))
 			}
 			return nil
 		}),

@@ -12,7 +12,8 @@ func TestLocalWorkerWithASecondQueueIsRefused(t *testing.T) {
 	var file scenarios.File
 	file.Traffic.Queue = &scenarios.Queue{Name: "plimsoll", Framework: scenarios.Sidekiq}
 	file.Workload.Containers = []scenarios.Container{{Command: strings.Fields("sidekiq -q plimsoll -q default")}}
-	if _, err := new(Opener).openLocal(t.Context(), file, Plan{}); err == nil || !strings.Contains(fault.Message(err), "--allow consumer") {
+	_, err := new(Opener).openLocal(t.Context(), file, Plan{})
+	if err == nil || !strings.Contains(fault.Message(err), "--allow consumer") {
 		t.Errorf("got %v", err)
 	}
 }

@@ -13,7 +13,8 @@ import (
 	"github.com/plimsoll/plimsoll/loadgen"
 )
 
-// openWorker adds to the result what was measured. It claims the queue of a local worker; a cluster has its own order for that.
+// openWorker opens a workload that reads a queue, and notes what its trials measure. It claims the queue of a local
+// worker first. A cluster does that in its own order.
 func (o Opener) openWorker(ctx context.Context, worker subject.Subject, p Plan) (_ *Testbed, err error) {
 	file := worker.File
 	var release func(context.Context) error
@@ -31,12 +32,15 @@ func (o Opener) openWorker(ctx context.Context, worker subject.Subject, p Plan) 
 	if gap != "" {
 		b.Warnings = append(b.Warnings, gap)
 	}
+	patch := file.Workload.CopyPatch.Reveal()
 	if q := file.Traffic.Queue; q.Partitions > 0 {
 		b.Notes = append(b.Notes, "the test topic has "+units.Count(q.Partitions, "partition"))
 	} else if brokers.Of(q.Broker).Partitioned {
-		b.Warnings = append(b.Warnings, "the test topic has the broker's default of partitions, often 1: set traffic.queue.partitions to those that one live Pod reads")
-	} else if patch := file.Workload.CopyPatch.Reveal(); strings.Contains(patch, "plimsoll:sidekiq") && !strings.Contains(patch, "active_job") {
-		b.Warnings = append(b.Warnings, "the hook in copy_patch counts a Rails job that is retried or discarded as done: take the new one from \"plimsoll init --worker sidekiq\"")
+		b.Warnings = append(b.Warnings, "the test topic has the broker's default of partitions, often 1: "+
+			"set traffic.queue.partitions to those that one live Pod reads")
+	} else if strings.Contains(patch, "plimsoll:sidekiq") && !strings.Contains(patch, "active_job") {
+		b.Warnings = append(b.Warnings, "the hook in copy_patch counts a Rails job that is retried or discarded "+
+			"as done: take the new one from \"plimsoll init --worker sidekiq\"")
 	}
 	if stop := b.Close; release != nil {
 		b.Close = sync.OnceValue(func() error {
