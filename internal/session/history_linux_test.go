@@ -15,6 +15,7 @@ import (
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 	clients "k8s.io/client-go/kubernetes"
 
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/event"
@@ -22,6 +23,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/survey"
 	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/session/untested"
+	"github.com/plimsoll/plimsoll/internal/sizing/choices"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -134,6 +136,11 @@ func TestATestDoesNotOverruleTheHistory(t *testing.T) {
 		if err != nil || !ranked.HasValues() {
 			t.Fatalf("seed %d: %v: %+v", seed, err, ranked.Proposals)
 		}
+		for _, v := range raisedWithoutATest(t, c, w) {
+			if v.New < v.Now {
+				t.Errorf("seed %d: with --raise-only, the fallback lowers %+v", seed, v)
+			}
+		}
 		tuned := tuneWhileQuiet(t, c, w, quiet)
 		if !tuned.Verified || tuned.Breaks() {
 			t.Fatalf("seed %d: %s; %+v", seed, tuned.Why, tuned.Conflicts)
@@ -142,6 +149,19 @@ func TestATestDoesNotOverruleTheHistory(t *testing.T) {
 			t.Errorf("seed %d: %s", seed, problem)
 		}
 	}
+}
+
+// raisedWithoutATest returns the values that tune --raise-only falls back to if it can't test w.
+func raisedWithoutATest(t *testing.T, c Config, w history.Workload) []trial.ProposedValue {
+	c.Object = "deploy/" + w.Name
+	c.FallsBack = true
+	c.Choices = choices.Given{"raise-only": "true"}
+	c.Reports = reportdir.Dir(t.TempDir())
+	result, err := newSession(c, nil, nil).fallBack(t.Context(), nil, nil, fault.Untestable(errors.New("no port")))
+	if result == nil {
+		t.Fatal(err)
+	}
+	return result.Report.Result.Result.Untested.Values
 }
 
 // belowScan excuses a request only if scan says that it takes a test, and then not below its usage.
