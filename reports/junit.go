@@ -114,6 +114,9 @@ func outcomeCases(r Run) []testCase {
 	if r.Check != nil {
 		return append(append(cases, checkCases(class, *r.Check)...), checkSLOCases(class, r)...)
 	}
+	if found := launchOf(r); found != nil {
+		cases = append(cases, launchCase(class, found.Verdict(), LaunchWarnings(r)))
+	}
 	tr, ok := deciding(r)
 	if !ended || !ok {
 		return cases
@@ -124,6 +127,18 @@ func outcomeCases(r Run) []testCase {
 		}
 	}
 	return cases
+}
+
+// launchCase returns the case that says whether the workload carries its launch. A doubt skips the case.
+func launchCase(class string, verdict trial.Judgement, warnings []string) testCase {
+	c := testCase{Class: class, Name: "launch", Time: seconds(0)}
+	switch p := (&problem{Message: Clean(strings.Join(warnings, "; "))}); {
+	case verdict == trial.Fail:
+		c.Failure = p
+	case len(warnings) > 0:
+		c.Skipped = p
+	}
+	return c
 }
 
 // isSLO is false for a margin that is only measured.

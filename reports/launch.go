@@ -31,15 +31,38 @@ func launchFacts(r Run) []string {
 	if found.Judgement == trial.Pass {
 		needs += "; that load passed"
 	}
-	return []string{needs + ".", capsFact(*found)}
+	return []string{needs + ".", scalingFact(*found), capsFact(*found)}
 }
 
-// capsFact returns the sentence that says what allows the Pods of a launch. A cap that is too low gets a
-// warning instead.
+// scalingFact returns the sentence that says how many Pods the HPA would run. It is empty without an HPA, and if the
+// HPA may run too few Pods, which gets a warning instead.
+func scalingFact(l trial.LaunchResult) string {
+	if l.HPA == nil || mayScaleTooLittle(l) || len(l.TooLow()) > 0 {
+		return ""
+	}
+	text := fmt.Sprintf("%s would run %s", shortKind(l.HPA.Object), units.Count(l.HPA.Pods, "Pod"))
+	if len(l.HPA.Unknown) > 0 {
+		text += " or more: " + unknownMetrics(*l.HPA)
+	}
+	return Clean(text + ".")
+}
+
+// mayScaleTooLittle reports whether the metrics that the test knows make the HPA run fewer Pods than the launch needs.
+func mayScaleTooLittle(l trial.LaunchResult) bool { return l.HPA != nil && l.HPA.Pods < l.Pods }
+
+// unknownMetrics returns the clause that names the metrics of an HPA which the test has not measured.
+func unknownMetrics(h trial.LaunchHPA) string {
+	return "the test can't know the value of " + strings.Join(h.Unknown, " and ")
+}
+
+// capsFact returns the sentence that says what allows the Pods of a launch. A cap that is too low gets a warning
+// instead, and scalingFact speaks of the HPA.
 func capsFact(l trial.LaunchResult) string {
 	var allowing []string
 	for _, c := range l.Caps {
-		if !slices.ContainsFunc(l.TooLow(), func(low trial.PodCap) bool { return low.Object == c.Object }) {
+		isTooLow := slices.ContainsFunc(l.TooLow(), func(low trial.PodCap) bool { return low.Object == c.Object })
+		isHPA := l.HPA != nil && l.HPA.Object == c.Object
+		if !isTooLow && !isHPA {
 			allowing = lists.AppendNew(allowing, Clean(shortKind(c.Object)))
 		}
 	}
@@ -61,6 +84,9 @@ func launchObstacles(r Run) (all []document.Warning) {
 	if found == nil {
 		return nil
 	}
+	if mayScaleTooLittle(*found) {
+		all = append(all, scalingWarning(*found.HPA, found.Pods))
+	}
 	for _, c := range found.TooLow() {
 		text := fmt.Sprintf("%s allows %s, and the launch needs %d: raise its %s to %s",
 			shortKind(c.Object), units.Count(c.Pods, "Pod"), found.Pods, c.Field, c.Needed)
@@ -73,6 +99,26 @@ func launchObstacles(r Run) (all []document.Warning) {
 	return all
 }
 
+// scalingWarning returns the warning for an HPA that may run fewer Pods than are needed.
+func scalingWarning(h trial.LaunchHPA, needed int) document.Warning {
+	name := shortKind(h.Object)
+	remedy := fmt.Sprintf("raise its %s to %d before the launch", h.MinimumField, needed)
+	if len(h.Unknown) > 0 {
+		text := fmt.Sprintf("whether %s would run %d Pods is unknown, because %s: %s",
+			name, needed, unknownMetrics(h), remedy)
+		return document.Warning{Level: document.Warn, Text: text}
+	}
+	text := fmt.Sprintf("%s would run only %s under that load, and the launch needs %d: %s",
+		name, units.Count(h.Pods, "Pod"), needed, remedy)
+	return document.Warning{Level: document.Error, Text: text}
+}
+
+// LaunchWarnings returns a text for each thing that may keep the workload from carrying its launch. Each says what to
+// change. There are none unless values were confirmed for a launch.
+func LaunchWarnings(r Run) []string {
+	return lists.Map(launchObstacles(r), func(w document.Warning) string { return w.Text })
+}
+
 // launchCaveats returns what the headline has to admit of a launch.
 func launchCaveats(r Run) []caveat {
 	switch found := launchOf(r); {
@@ -82,8 +128,12 @@ func launchCaveats(r Run) []caveat {
 		return []caveat{{but: "the launch fails above " + units.Rate(found.Passed)}}
 	case len(found.TooLow()) > 0:
 		return []caveat{{but: "the launch needs more Pods than are allowed"}}
+	case found.Verdict() == trial.Fail:
+		return []caveat{{but: "the autoscaler would not add the Pods of the launch"}}
 	case found.Judgement != trial.Pass:
 		return []caveat{{but: "the whole launch was not tested"}}
+	case mayScaleTooLittle(*found):
+		return []caveat{{but: "the autoscaler may not add the Pods of the launch"}}
 	}
 	return nil
 }

@@ -44,6 +44,10 @@ func (m *metrics) search(r Run) {
 		m.family("plimsoll_search_outcome", "", "How the search ended.")
 		m.sample("plimsoll_search_outcome", 1, "outcome", string(result.Outcome))
 	}
+	if found := launchOf(r); found != nil {
+		m.family("plimsoll_launch_ready", "", "1 if the launch passed, and nothing keeps its Pods from running.")
+		m.sample("plimsoll_launch_ready", oneIf(len(launchObstacles(r)) == 0))
+	}
 	m.answers(Answers(r), "before", "Requests and limits before the search, the lowest limits that passed, and what is recommended.")
 }
 

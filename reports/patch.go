@@ -218,6 +218,9 @@ func writePatch(w io.Writer, r Run, v any) error {
 	for _, c := range result.Autoscalers {
 		note += "# These values go with " + ChangeText(c) + ".\n"
 	}
+	for _, text := range LaunchWarnings(r) {
+		note += "# " + sentence(Clean(text)) + "\n"
+	}
 	for _, c := range result.Conflicts {
 		note += "# Error: " + sentence(Clean(conflictText(c))) + "\n"
 	}

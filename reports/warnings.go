@@ -23,6 +23,7 @@ func warnings(r Run) []string {
 	if text := assumed(r); text != "" {
 		all = append(all, text)
 	}
+	all = append(all, LaunchWarnings(r)...)
 	all = append(all, actionable(r)...)
 	if _, ended := r.ended(); ended && together(r) != trial.Pass {
 		all = append(all, TogetherLine(*r.Compat.Coexistence, nil))

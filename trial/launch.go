@@ -26,6 +26,19 @@ type LaunchResult struct {
 	Caps []PodCap `json:"caps,omitempty"`
 	// Unread names the kinds of object that may cap the Pods too, and could not be read.
 	Unread []string `json:"unread,omitempty"`
+	// HPA is absent if no HPA scales the workload, and in the results of earlier versions.
+	HPA *LaunchHPA `json:"hpa,omitempty"`
+}
+
+// LaunchHPA is what an HPA or a ScaledObject would do under the load of a launch.
+type LaunchHPA struct {
+	// Object is like "HorizontalPodAutoscaler web", and MinimumField is like "minReplicas".
+	Object       string `json:"object"`
+	MinimumField string `json:"minimum_field"`
+	// Pods is the number of Pods that the metrics of CPU and memory lead to, if the maximum allows the launch.
+	Pods int `json:"pods"`
+	// Unknown names the metrics whose values the test can't know. Each of them may add more Pods.
+	Unknown []string `json:"unknown_metrics,omitempty"`
 }
 
 // PodCap is an upper bound on the number of Pods of a workload.
@@ -52,7 +65,8 @@ func (l LaunchResult) TooLow() []PodCap {
 
 // Verdict returns Fail if something keeps the workload from carrying the launch, and else the Judgement of the load.
 func (l LaunchResult) Verdict() Judgement {
-	if len(l.TooLow()) > 0 {
+	addsTooFew := l.HPA != nil && l.HPA.Pods < l.Pods && len(l.HPA.Unknown) == 0
+	if addsTooFew || len(l.TooLow()) > 0 {
 		return Fail
 	}
 	return l.Judgement

@@ -53,7 +53,8 @@ func (f *Fit) Refuse(word, format string, args ...any) {
 // Fit compares the result with the workload of s, as a cluster has it or a checkout renders it. now is what its containers have, counted
 // as the search did. What a report lacks is only a warning. A new refusal is one more check here.
 func (r Result) Fit(s autoscaling.Snapshot, now trial.Settings, today time.Time) Fit {
-	f := Fit{allowed: r.Allow, ofSearch: r.Report.Result.Result.Warnings}
+	f := Fit{allowed: r.Allow}
+	f.ofSearch = append(reports.LaunchWarnings(r.Report), r.Report.Result.Result.Warnings...)
 	if r.Untested() != nil && s.Origin != nil { // for a checkout, the caller says it once for all workloads
 		f.ofSearch = []string{UntestedWarning}
 	}

@@ -223,6 +223,8 @@ type Move struct {
 	Metric
 	// Before and After are the usage of a Pod at which it is on target; 0: it is on no resource, or can't be read.
 	Before, After float64
+	// Unreachable is true if the new limit keeps the usage so low that the metric never adds a Pod.
+	Unreachable bool
 }
 
 // Counts is true if the metric measures that.
@@ -237,7 +239,10 @@ func Moves(s Snapshot, m *Measured) (h HPA, all []Move) {
 	h = v.scalers[0]
 	fitted, _ := v.fitHPA(h)
 	for i, metric := range h.Metrics {
-		all = append(all, Move{metric, v.pointOf(v.before, metric), v.pointOf(v.after, fitted.Metrics[i])})
+		move := Move{Metric: metric, Before: v.pointOf(v.before, metric), After: v.pointOf(v.after, fitted.Metrics[i])}
+		_, limit, _ := v.after.counted(metric)
+		move.Unreachable = limit > 0 && unreachable(float64(limit), move.After, h.tolerance())
+		all = append(all, move)
 	}
 	return h, all
 }

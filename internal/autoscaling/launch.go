@@ -1,6 +1,7 @@
 package autoscaling
 
 import (
+	"cmp"
 	"math"
 	"strconv"
 
@@ -21,36 +22,41 @@ func CPUForEachPod(s Snapshot) (millicores int64, least int) {
 	return millicores, least
 }
 
-// ForLaunch returns how many Pods with the derived values carry the load that pods shared in the test, and what caps
-// their number. Under an HPA on CPU, that is the number which the HPA would run if it had no maximum.
-func ForLaunch(s Snapshot, m *Measured, pods int) trial.LaunchResult {
-	v := newView(s, m)
-	l := trial.LaunchResult{Pods: pods, ScaledBy: ScaledBy(s)}
-	for _, h := range v.scalers {
-		unbounded, _ := v.fitHPA(h)
-		unbounded.Max = math.MaxInt32
-		if kept := v.kept(unbounded, v.after, pods); kept > 0 {
-			l.Pods = kept
+// PodUsage returns what each container of a Pod used at the stated load, in millicores or bytes. An amount that was
+// not measured is NaN.
+func (m *Measured) PodUsage() map[trial.Limit]float64 {
+	usage := map[trial.Limit]float64{}
+	for _, c := range m.Settings {
+		for _, r := range both {
+			used := m.tested(c.Container, r)
+			usage[trial.Limit{Container: c.Container, Resource: r}] = cmp.Or(used, math.NaN())
 		}
 	}
+	return usage
+}
+
+// PodCaps returns the HPAs' maximums and the quotas that bound the number of Pods with the derived values, each with
+// the value that would allow pods. unread names the kinds of object that may have such a bound, and could not be read.
+func PodCaps(s Snapshot, m *Measured, pods int) (caps []trial.PodCap, unread []string) {
+	v := newView(s, m)
 	for _, h := range v.scalers {
-		l.Caps = append(l.Caps, trial.PodCap{
-			Object: h.Ref.String(), Field: "maximum", Pods: h.Max, Needed: strconv.Itoa(l.Pods),
+		caps = append(caps, trial.PodCap{
+			Object: h.Ref.String(), Field: "maximum", Pods: h.Max, Needed: strconv.Itoa(pods),
 		})
 	}
 	v.eachCounted(func(q Quota, i QuotaItem, perPod int64, _ string) {
 		if perPod > 0 {
 			free := v.free(i)
-			l.Caps = append(l.Caps, trial.PodCap{
+			caps = append(caps, trial.PodCap{
 				Object: q.Ref.String(), Field: i.Name, Pods: int(max(free, 0) / perPod),
-				Needed: i.text(i.Hard - free + int64(l.Pods)*perPod),
+				Needed: i.text(i.Hard - free + int64(pods)*perPod),
 			})
 		}
 	})
 	for _, u := range s.Unread {
 		if u.Kind == HPAs || u.Kind == Quotas {
-			l.Unread = append(l.Unread, string(u.Kind))
+			unread = append(unread, string(u.Kind))
 		}
 	}
-	return l
+	return caps, unread
 }

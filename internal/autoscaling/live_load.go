@@ -86,11 +86,7 @@ func (m *Measured) inProduction(by Metric) float64 {
 		if !by.counts(c.Container) {
 			continue
 		}
-		one := Metric{Type: ContainerResourceMetric, Container: c.Container, Resource: by.Resource}
-		tested := m.atStatedLoad(one).mean
-		if by.Resource == trial.Memory {
-			tested, _ = m.used(one)
-		}
+		tested := m.tested(c.Container, by.Resource)
 		live := m.live[trial.Limit{Container: c.Container, Resource: by.Resource}]
 		total, heavier = total+max(live, tested), heavier || live > tested
 	}
@@ -98,6 +94,16 @@ func (m *Measured) inProduction(by Metric) float64 {
 		return 0
 	}
 	return total
+}
+
+// tested returns what one container of a Pod used in the test, in millicores or bytes, or 0 if that is not known.
+func (m *Measured) tested(container string, r trial.Resource) float64 {
+	one := Metric{Type: ContainerResourceMetric, Container: container, Resource: r}
+	if r == trial.CPU {
+		return m.atStatedLoad(one).mean
+	}
+	used, _ := m.used(one)
+	return used
 }
 
 // targetForProduction is the lowest at which the HPA adds no Pods to those that production has: a percentage or an

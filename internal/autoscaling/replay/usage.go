@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -31,13 +32,16 @@ func (c Compared) AddsPods() bool { return c.Added > 0 || c.After > c.Before }
 
 // Compare plays the usage through the controller twice. More Pods share the CPU, but each holds as much memory.
 func Compare(h autoscaling.HPA, moves []autoscaling.Move, u Usage) (c Compared) {
-	before := u.play(h, moves, func(m autoscaling.Move) float64 { return m.Before })
+	// The HPA begins with one Pod more than ran, so that it shows if it can't scale in.
+	ran, _ := lists.Find(u.Pods, func(pods float64) bool { return pods > 0 })
+	first := int(ran) + 1
+	before := u.play(h, moves, func(m autoscaling.Move) float64 { return m.Before }, first)
 	after := u.play(h, moves, func(m autoscaling.Move) float64 {
 		if m.Before > 0 { // a target that was rounded up saves no Pods
 			return min(m.Before, m.After)
 		}
 		return m.After
-	})
+	}, first)
 	var real, playedBefore, playedAfter, steps float64
 	for i, pods := range u.Pods {
 		if real += pods; real > 0 {
@@ -55,22 +59,19 @@ func Compare(h autoscaling.HPA, moves []autoscaling.Move, u Usage) (c Compared) 
 	return c
 }
 
-// play has the replicas at the end of each step. A metric without a point stands for the Pods that really ran. It
-// begins with one Pod more than ran, so that an HPA shows if it can't scale in.
-func (u Usage) play(h autoscaling.HPA, moves []autoscaling.Move, point func(autoscaling.Move) float64) []int {
+// play returns the replicas at the end of each step, if the HPA begins with n Pods. point returns the usage of a Pod
+// at which a metric is on target. A metric without a point stands for the Pods that really ran.
+func (u Usage) play(h autoscaling.HPA, moves []autoscaling.Move, point func(autoscaling.Move) float64, n int) []int {
 	settings, minutes := boundsOf(h), clock{tick: time.Minute}
 	for _, m := range moves {
 		settings.Metrics = append(settings.Metrics, Metric{Kind: Millicores, Target: cmp.Or(point(m), 1), most: math.Inf(1)})
 	}
-	var hpa controller
-	replicas, n, tick := make([]int, len(u.Pods)), 0, 0
+	hpa := newController(settings, minutes, 0, n)
+	replicas := make([]int, len(u.Pods))
+	tick := 0
 	for step, pods := range u.Pods {
 		if pods == 0 {
 			continue
-		}
-		if n == 0 {
-			n = int(pods) + 1
-			hpa = newController(settings, minutes, tick, n)
 		}
 		for range minutes.ticks(u.Step) {
 			for i, m := range moves {
