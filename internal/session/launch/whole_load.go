@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/autoscaling/replay"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/lists"
@@ -33,7 +34,7 @@ func TryWholeLoad(ctx context.Context, r Run, result *trial.Result) error {
 	if planned == nil || measured == nil || !result.Verified {
 		return nil
 	}
-	found := autoscaling.ForLaunch(r.Bed.Snapshot(), measured, planned.Pods)
+	found := replay.ForLaunch(r.Bed.Snapshot(), measured, planned.Pods)
 	found.Passed = planned.Rate / float64(planned.Pods)
 	result.Launch = &found
 	result.Kept = &trial.KeptPods{Before: max(r.Log.Header.Goal.Pods, 1), After: found.Pods}
