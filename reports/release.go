@@ -92,7 +92,8 @@ func fitsToday(r Run) string {
 	return "This version needs more than today's " + strings.Join(raised, " and ") + "."
 }
 
-// writeBack returns the step that puts the values of a release into its manifests.
+// writeBack returns the step that puts the values of a release into its manifests, or the advice to keep the
+// manifests if apply would write nothing.
 func writeBack(r Run) document.Step {
 	release := r.Goal.Release
 	folder := release.Manifests
@@ -101,10 +102,23 @@ func writeBack(r Run) document.Step {
 	}
 	step := document.Step{Command: r.Saved.line("apply") + " --to " + shell.Word(folder)}
 	step.Text = "writes these values into the manifests"
-	if !release.MayLower() && lowersAValue(r) {
+	switch {
+	case release.MayLower() || !lowersAValue(r):
+	case raisesAValue(r):
 		step.Text = "raises values there; without production's history, only --allow cluster lowers them"
+	default:
+		step = document.Step{Text: keepValues + "lower them only with production's history: tune with --prometheus-url"}
 	}
 	return step
+}
+
+// raisesAValue reports whether a search gives a container more than it has today.
+func raisesAValue(r Run) bool {
+	result, _ := r.ended()
+	return slices.ContainsFunc(r.Goal.Limits, func(l trial.Searched) bool {
+		request, limit := policy.Rises(r.Goal, result.Settings, r.Goal.Before, l.Limit)
+		return request || limit
+	})
 }
 
 // lowersAValue reports whether a search recommends less than today's value, or a limit where there is none.

@@ -58,6 +58,8 @@ type Result struct {
 
 	// fromStaging is true if ForProduction has accepted the result for another workload than the tested one.
 	fromStaging bool
+	// left are the values in Settings that ForProduction has left as the workload has them. No trial ran with them.
+	left []trial.ProposedValue
 }
 
 // Whole is a report, with a result for each workload that gets new values: one, unless it is about an application.

@@ -9,8 +9,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
-	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -39,9 +39,11 @@ func (r Result) mayLower(to *trial.Origin) bool {
 	return !r.TestedElsewhere(to)
 }
 
+const onlyRaises = "the test did not read this workload's history in production, so it only raises values"
+
 // ForProduction returns r as it may be applied to the workload of s, whose containers have now. A test in staging shows
-// what a version needs at least, but not what production's users and data add. So it raises values, and lowers none.
-// The error says that nothing is left to apply.
+// what a version needs at least, but not what production's users and data add. So a value of the result is taken only
+// if it is higher, and the workload keeps its other values. The error says that nothing is left to apply.
 func (r Result) ForProduction(s autoscaling.Snapshot, now trial.Settings) (Result, error) {
 	if slices.Contains(r.Allow, AllowCluster) || r.Untested() != nil {
 		return r, nil
@@ -51,31 +53,39 @@ func (r Result) ForProduction(s autoscaling.Snapshot, now trial.Settings) (Resul
 		return r, nil
 	}
 	found := *r.Report.Result.Result
-	raised := slices.Clone(r.Settings)
+	values := trial.UnchangedValues(r.Settings, "")
 	var kept []trial.Limit
 	var rising []trial.Searched
-	for _, l := range r.Report.Goal.Limits {
-		request, limit := raisedValues(found, now, l.Limit)
-		setValues(raised, l.Limit, request, limit)
-		if request != found.Settings.Request(l.Limit) || limit != found.Settings.Limit(l.Limit) {
-			kept = append(kept, l.Limit)
+	for i, v := range values {
+		searched, isSearched := lists.Find(r.Report.Goal.Limits, func(l trial.Searched) bool { return l.Limit == v.Limit })
+		rises, limitRises := policy.Rises(r.Report.Goal, r.Settings, now, v.Limit)
+		today := now.Request(v.Limit)
+		if v.Setting == trial.LimitSetting {
+			rises = limitRises
+			today = now.Limit(v.Limit)
 		}
-		if request != now.Request(l.Limit) || limit != now.Limit(l.Limit) {
-			rising = append(rising, l)
+		switch {
+		case !isSearched || v.New == today:
+		case rises:
+			rising = lists.AppendNew(rising, searched)
+		default:
+			values[i].Now, values[i].New = today, today
+			values[i].Why = "not lowered: " + onlyRaises
+			r.left = append(r.left, values[i])
+			kept = lists.AppendNew(kept, v.Limit)
 		}
 	}
 	if len(kept) > 0 {
-		const why = "the test did not read this workload's history in production, so it only raises values"
 		if len(rising) == 0 {
-			refusal := fmt.Errorf("nothing is applied: %s, and none is too low", why)
+			refusal := fmt.Errorf("nothing is applied: %s, and none is too low", onlyRaises)
 			return r, fault.WithRemedy(refusal, fault.Allow("if production is like the test, to lower them",
 				AllowCluster))
 		}
 		found = withoutWhatCountsOn(kept, found)
 		found.Warnings = append(slices.Clone(found.Warnings), fmt.Sprintf("%s; --allow %s also sets %s as tested",
-			why, AllowCluster, strings.Join(lists.Map(kept, trial.Limit.String), " and ")))
-		found.Settings = raised
-		r.Settings = raised
+			onlyRaises, AllowCluster, strings.Join(lists.Map(kept, trial.Limit.String), " and ")))
+		r.Settings = trial.Proposal{Values: values}.Settings()
+		found.Settings = r.Settings
 		r.Report.Goal.Limits = rising
 	}
 	if replicas := s.Workload.Replicas; replicas != nil && *replicas > r.Report.Replicas() && r.Report.Replicas() > 0 {
@@ -86,6 +96,18 @@ func (r Result) ForProduction(s autoscaling.Snapshot, now trial.Settings) (Resul
 	return r, nil
 }
 
+// leaves returns the value that the workload keeps in place of the tested value v, if ForProduction has left one.
+func (r Result) leaves(v trial.ProposedValue) (today trial.ProposedValue, isLeft bool) {
+	return lists.Find(r.left, func(l trial.ProposedValue) bool { return l.Limit == v.Limit && l.Setting == v.Setting })
+}
+
+// Confirms reports whether the workload gets this request or limit from a load test. Only such a value may be recorded
+// as confirmed.
+func (r Result) Confirms(l trial.Limit, setting string) bool {
+	_, isLeft := r.leaves(trial.ProposedValue{Limit: l, Setting: setting})
+	return r.Untested() == nil && r.Report.Goal.Derives(l) && !isLeft
+}
+
 // withoutWhatCountsOn returns found without the targets of autoscalers and the settings of runtimes that were chosen
 // for the tested values of kept.
 func withoutWhatCountsOn(kept []trial.Limit, found trial.Result) trial.Result {
@@ -94,59 +116,6 @@ func withoutWhatCountsOn(kept []trial.Limit, found trial.Result) trial.Result {
 		return slices.Contains(kept, trial.Limit{Container: a.Container, Resource: runtimes.ResourceOf(a)})
 	})
 	return found
-}
-
-// raisedValues returns the request and the limit of l that cover both what a workload has now and what the test needed.
-// A limit that is not set stays so, because any limit would be lower.
-func raisedValues(found trial.Result, now trial.Settings, l trial.Limit) (request, limit int64) {
-	request = found.Settings.Request(l)
-	limit = found.Settings.Limit(l)
-	for _, e := range found.Evidence {
-		if e.Limit != l {
-			continue
-		}
-		limit = neededOf(e.Floors, limit)
-		request = neededOf(e.RequestFloors, request)
-		if len(e.RequestFloors) > 0 && e.RequestFloors[0].Source == trial.FromLimit {
-			request = limit
-		}
-	}
-	if today := cmp.Or(now.Request(l), now.Limit(l)); request <= today {
-		request = now.Request(l)
-	}
-	if now.Limit(l) == 0 {
-		return request, 0
-	}
-	return request, max(limit, now.Limit(l), request)
-}
-
-// neededOf returns a value without the floors that only keep what the tested workload had. Results of earlier versions
-// have no floors, so their value counts as needed.
-func neededOf(floors []trial.Floor, value int64) int64 {
-	for _, f := range floors { // the highest comes first
-		if f.Source != trial.FromToday {
-			return min(f.Amount, cmp.Or(value, f.Amount))
-		}
-	}
-	if len(floors) > 0 {
-		return 0
-	}
-	return value
-}
-
-// setValues sets the request and the limit of l in settings.
-func setValues(settings trial.Settings, l trial.Limit, request, limit int64) {
-	for i := range settings {
-		switch c := &settings[i]; {
-		case c.Container != l.Container:
-		case l.Resource == trial.CPU:
-			c.CPURequest = scenarios.MilliCPU(request)
-			c.CPULimit = scenarios.MilliCPU(limit)
-		default:
-			c.MemoryRequest = scenarios.Bytes(request)
-			c.MemoryLimit = scenarios.Bytes(limit)
-		}
-	}
 }
 
 // LowersAsNew reports whether r lowers one of the values in now only because the test took the workload for a new

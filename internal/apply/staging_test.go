@@ -89,3 +89,20 @@ func TestStagingAddsNoLimit(t *testing.T) {
 		t.Errorf("the raise is refused with %v, or lacks its warning:%s", refusal, fit.Text())
 	}
 }
+
+func TestAValueThatStaysIsNotConfirmed(t *testing.T) {
+	s := autoscaling.Snapshot{Origin: &trial.Origin{Server: "https://production", UID: "2"}}
+	got, err := testedInStaging(values(50, 300, 400), nil).ForProduction(s, values(200, 256, 512))
+	if want := values(200, 300, 512); err != nil || got.Settings[0] != want[0] {
+		t.Fatalf("got %v and the error %v, want %v", got.Settings, err, want)
+	}
+	memory := trial.Limit{Container: "app", Resource: trial.Memory}
+	if !got.Confirms(memory, trial.RequestSetting) || got.Confirms(memory, trial.LimitSetting) {
+		t.Error("the raised request has to count as confirmed, and the limit that stays must not")
+	}
+	for _, v := range got.Proposal().Values {
+		if isRaised := v.Limit == memory && v.Setting == trial.RequestSetting; isRaised == (v.RestsOn == trial.OnToday) {
+			t.Errorf("a pull request would show %+v", v)
+		}
+	}
+}

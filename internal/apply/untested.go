@@ -48,7 +48,13 @@ func (r Result) Proposal() trial.Proposal {
 		return *p
 	}
 	t := r.Target
-	return reports.ProposalOf(r.Report, trial.Proposal{Namespace: t.Namespace, Kind: t.Name, Name: t.Object})
+	p := reports.ProposalOf(r.Report, trial.Proposal{Namespace: t.Namespace, Kind: t.Name, Name: t.Object})
+	for i, v := range p.Values {
+		if today, isLeft := r.leaves(v); isLeft {
+			p.Values[i] = today
+		}
+	}
+	return p
 }
 
 // measured is what the targets of autoscalers have to fit.

@@ -18,13 +18,13 @@ type confirmedRecord struct {
 	Settings trial.Settings `json:"settings"`
 }
 
-// ConfirmedText is the new value of that annotation, after a test of s. What the goal has not searched stays as an
-// earlier test has left it, or is 0.
-func ConfirmedText(annotations map[string]string, s trial.Settings, goal trial.Goal) string {
+// ConfirmedText is the new value of that annotation, after a test of s. A request or limit for which confirms
+// returns false stays as an earlier test has left it, or is 0.
+func ConfirmedText(annotations map[string]string, s trial.Settings, confirms func(trial.Limit, string) bool) string {
 	earlier, _ := confirmedOn(Place{Annotations: annotations}) // Read refuses a damaged one
 	values := trial.UnchangedValues(earlier, "")
 	for _, v := range trial.UnchangedValues(s, "") {
-		if goal.Derives(v.Limit) {
+		if confirms(v.Limit, v.Setting) {
 			values = append(values, v) // the later one counts
 		}
 	}

@@ -10,8 +10,8 @@ import (
 func TestATestOfMemoryKeepsTheConfirmedCPU(t *testing.T) {
 	annotations := map[string]string{}
 	confirm := func(r trial.Resource, values scenarios.Resources) {
-		goal := trial.Goal{Limits: []trial.Searched{{Limit: trial.Limit{Container: "app", Resource: r}}}}
-		annotations[ConfirmedKey] = ConfirmedText(annotations, trial.Settings{{Container: "app", Resources: values}}, goal)
+		isR := func(l trial.Limit, _ string) bool { return l.Resource == r }
+		annotations[ConfirmedKey] = ConfirmedText(annotations, trial.Settings{{Container: "app", Resources: values}}, isR)
 	}
 	confirm(trial.CPU, scenarios.Resources{CPURequest: 900})
 	confirm(trial.CPU, scenarios.Resources{CPURequest: 400})

@@ -118,7 +118,7 @@ var mayImport = map[string][]string{
 		"kubernetes/manifest", "session/fleet", "session/release", "session/subject", "workload/kube/deployed"},
 	"apply": {"owners", "fault", "display/document", "scenarios", "trial", "autoscaling", "sizing/runtimes",
 		"workload/kube", "store/reportdir", "reports",
-		"workload/kube/deployed"},
+		"workload/kube/deployed", "sizing/policy"},
 	"apply/gitops": {"owners", "scenarios", "fault", "display/units", "ci", "apply/gitops/sources", "reports",
 		"apply/gitops/yamledit", "autoscaling", "kubernetes/manifest", "kubernetes/snapshot", "trial",
 		"sizing/policy", "sizing/ranking", "input"},

@@ -68,10 +68,10 @@ func (b *branch) add(ctx context.Context, r change) error {
 	case err != nil:
 		return err
 	case len(e.Files) == 0, r.isMinor:
-		b.recordOnly(r)
+		b.unchanged = append(b.unchanged, r.records()...)
 		return nil
 	case b.isNoise(e):
-		b.recordOnly(r)
+		b.unchanged = append(b.unchanged, r.records()...)
 		return apply.Left(fmt.Errorf("each value changes by less than %g%%, which is noise", b.Noise))
 	}
 	if err := e.Write(b.planner.Root()); err != nil {

@@ -151,16 +151,6 @@ func (c Config) recordInCheckout(tested memory) {
 	}
 }
 
-// recordOnly is for a change that gets no commit. Where the checkout has a little less, the test stands for that.
-func (b *branch) recordOnly(r change) {
-	for _, one := range r.records() {
-		if one.raises() {
-			one.to = one.from
-		}
-		b.unchanged = append(b.unchanged, one)
-	}
-}
-
 const (
 	recordTitle = "Record what load tests have confirmed"
 	recordText  = "This changes no value, and restarts nothing. It keeps later scans from going below these tests."

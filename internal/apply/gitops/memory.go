@@ -64,8 +64,8 @@ func (m memory) declined(next record, allowed []string) *objection {
 }
 
 // belowTest is nil unless a new value undoes a test.
-func (m memory) belowTest(next record, allowed []string) *objection {
-	test, found := lists.Find(m, next.standsOn)
+func (m memory) belowTest(next record, allowed []string, noise float64) *objection {
+	test, found := lists.Find(m, func(test record) bool { return next.standsOn(test, noise) })
 	if !found || !next.undoes(test) || slices.Contains(allowed, apply.AllowBelowTest) {
 		return nil
 	}
@@ -90,14 +90,16 @@ func (r record) repeats(last record) bool {
 	return again && !isNews && near(last.to, r.to, sameEvidence)
 }
 
-// standsOn is true of a tested value that the checkout has, or exceeds.
-func (r record) standsOn(test record) bool {
-	return test.slot == r.slot && test.evidence == ofTest && r.height(r.from) >= r.height(test.to)
+// standsOn reports whether the checkout has a tested value, or more. The checkout may also have stayed below the value
+// by at most noise percent, because such a change gets no commit.
+func (r record) standsOn(test record, noise float64) bool {
+	stayedNear := r.from == test.from && near(test.from, test.to, noise)
+	return test.slot == r.slot && test.evidence == ofTest && (r.height(r.from) >= r.height(test.to) || stayedNear)
 }
 
-// undoes is true if r has no test, and is below what one has confirmed.
+// undoes is true if r has no test, and lowers a value below what one has confirmed.
 func (r record) undoes(test record) bool {
-	return r.evidence != ofTest && r.height(r.to) < r.height(test.to)
+	return r.evidence != ofTest && r.lowers() && r.height(r.to) < r.height(test.to)
 }
 
 func near(a, b int64, percent float64) bool { return 100*math.Abs(float64(b-a)) <= percent*float64(a) }
@@ -118,8 +120,8 @@ func (c Config) heed(ctx context.Context, r result) (result, error) {
 		if next.from == next.to {
 			continue
 		}
-		why := cmp.Or(inCommits.declined(next, c.Allow), inCommits.belowTest(next, c.Allow),
-			inFile.belowTest(next, c.Allow))
+		why := cmp.Or(inCommits.declined(next, c.Allow), inCommits.belowTest(next, c.Allow, c.Noise),
+			inFile.belowTest(next, c.Allow, c.Noise))
 		if why == nil {
 			why = c.tooEarly(ctx, r, next, inCommits)
 		}

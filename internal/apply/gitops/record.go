@@ -107,7 +107,7 @@ func recordsOf(r result, place string, before trial.Settings) (all []record) {
 			if one.evidence == ofKill {
 				one.at = r.Untested().LastKill
 			}
-			if one.from != one.to || one.evidence == ofTest {
+			if one.from != one.to || r.Confirms(l, setting) {
 				all = append(all, one)
 			}
 		}

@@ -78,7 +78,7 @@ func (a *applying) write(ctx context.Context) error {
 	}
 	report, t := a.result.Report, a.result.Target
 	err := workloadChange{client: a.client, target: t, settings: a.result.Settings, goal: report.Goal, replicas: report.Replicas(), patience: a.Patience, say: a.Say,
-		confirmed: a.result.Untested() == nil, agree: a.agree, confirm: a.confirmRecord,
+		confirmed: a.result.Untested() == nil, isTested: a.result.Confirms, agree: a.agree, confirm: a.confirmRecord,
 		unfollowed: &a.unfollowed, doubts: &a.doubts}.write(ctx)
 	if err == nil && a.undo == nil && len(report.Result.Result.Autoscalers) > 0 { // the workload has its values, its autoscalers may not
 		err = a.agree(ctx, t, report.Goal.Before, nil)

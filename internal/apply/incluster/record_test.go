@@ -48,6 +48,7 @@ func TestAWorkloadThatHasItsValuesNeedsNoPermissionAndNoAnswer(t *testing.T) {
 			settings: trial.Settings{{Container: "app", Resources: scenarios.Resources{MemoryLimit: scenarios.GiB}}},
 			goal: trial.Goal{Limits: []trial.Searched{{Limit: trial.Limit{Container: "app",
 				Resource: trial.Memory}}}},
+			isTested: func(trial.Limit, string) bool { return true },
 			confirm: func(context.Context) error { return c.answer },
 			say:     func(text string) { said.WriteString(text) },
 		}.patch(t.Context(), web)

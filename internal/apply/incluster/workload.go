@@ -37,6 +37,8 @@ type workloadChange struct {
 	goal     trial.Goal
 	// confirmed: a load test has passed at the settings.
 	confirmed bool
+	// isTested reports whether one request or limit in settings is from that test, and is not one that only stays.
+	isTested func(l trial.Limit, setting string) bool
 	// replicas are written too; 0: they stay.
 	replicas int
 	// agree sees the object that changes, what its containers have now, and each change as text. There may be none.
@@ -118,7 +120,8 @@ func (w workloadChange) patch(ctx context.Context, o objects.Object) error {
 		w.patience = 0
 	}
 	if w.confirmed {
-		if err := e.Put(confirmedPath(), owners.ConfirmedText(o.GetAnnotations(), w.settings, w.goal), 0); err != nil {
+		text := owners.ConfirmedText(o.GetAnnotations(), w.settings, w.isTested)
+		if err := e.Put(confirmedPath(), text, 0); err != nil {
 			return err
 		}
 	}

@@ -176,6 +176,20 @@ func TestAContainerWithoutALimitGetsNoneWithoutEvidence(t *testing.T) {
 	}
 }
 
+func TestTodaysLimitOfAReleaseIsThatOfItsManifests(t *testing.T) {
+	goal := today()
+	goal.Before[0].MemoryRequest = 128 * scenarios.MiB
+	goal.Before[0].MemoryLimit = 160 * scenarios.MiB
+	deployed := seen(append(live(trial.LiveUnseen, 0), live(trial.LiveLimit, 1024)...))
+	f := Evidence{Searched: memory, Need: figure(200), Used: figure(200), Production: deployed}
+	for manifests, want := range map[string]int64{"": 1024, "k8s": 240} {
+		goal.Release = &trial.Release{Manifests: manifests, Deployed: true}
+		if got := Size(goal, f).Limit; got.Amount != want*mi {
+			t.Errorf("with the manifests %q, got %+v, want %dMi", manifests, got, want)
+		}
+	}
+}
+
 func TestAJobThatEndsFarSoonerThanItsRealRunsIsNamed(t *testing.T) {
 	for name, c := range map[string]struct {
 		took, real time.Duration

@@ -52,6 +52,9 @@ type container struct {
 }
 
 func newContainer(g trial.Goal, e Evidence) container {
+	if g.Release != nil && g.Release.Manifests != "" {
+		e.Production.GivenLimit = 0 // the live Pods have the limit of an earlier version, which the manifests replace
+	}
 	return container{Evidence: e, goal: g, headroom: headroomOf(g, e.Resource)}
 }
 
