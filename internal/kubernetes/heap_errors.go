@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 )
 
@@ -56,16 +56,11 @@ func (c *Client) HeapErrors(
 			result.Skipped++
 		}
 	}
-	counts, failures := make([]logCount, len(logs)), make([]error, len(logs))
-	var group errgroup.Group
-	group.SetLimit(heapLogsAtOnce)
-	for i, log := range logs {
-		group.Go(func() error {
-			counts[i], failures[i] = c.readHeapErrors(ctx, log)
-			return nil
-		})
-	}
-	_ = group.Wait() // the errors are in failures
+	counts := make([]logCount, len(logs))
+	failures := lists.Each(logs, heapLogsAtOnce, func(i int, log containerLog) (err error) {
+		counts[i], err = c.readHeapErrors(ctx, log)
+		return err
+	})
 	for i, log := range logs {
 		result.Add(log.options.Container, counts[i].errors)
 		result.Read += counts[i].lines

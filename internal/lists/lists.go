@@ -1,7 +1,10 @@
 // Package lists has what the package slices lacks.
 package lists
 
-import "slices"
+import (
+	"slices"
+	"sync"
+)
 
 // AppendNew appends those of more that all does not hold yet.
 func AppendNew[T comparable](all []T, more ...T) []T {
@@ -27,6 +30,23 @@ func Find[T any](all []T, matches func(T) bool) (first T, found bool) {
 		return all[at], true
 	}
 	return first, false
+}
+
+// Each calls do for every entry in a goroutine of its own, and returns the errors in the order of the entries. At most
+// atOnce calls run at the same time.
+func Each[T any](all []T, atOnce int, do func(i int, entry T) error) []error {
+	errs := make([]error, len(all))
+	running := make(chan struct{}, atOnce)
+	var calls sync.WaitGroup
+	for i, entry := range all {
+		running <- struct{}{}
+		calls.Go(func() {
+			defer func() { <-running }()
+			errs[i] = do(i, entry)
+		})
+	}
+	calls.Wait()
+	return errs
 }
 
 // Mean is NaN for an empty list.

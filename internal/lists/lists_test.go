@@ -1,9 +1,12 @@
 package lists
 
 import (
+	"io"
 	"slices"
 	"strconv"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 func TestAppendNew(t *testing.T) {
@@ -29,4 +32,17 @@ func TestFind(t *testing.T) {
 	if got, found := Find([]int{1}, even); got != 0 || found {
 		t.Errorf("got %v, %v; want none", got, found)
 	}
+}
+
+func TestEach(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began := time.Now()
+		errs := Each([]error{nil, io.EOF, nil, nil, io.ErrClosedPipe}, 2, func(_ int, err error) error {
+			time.Sleep(time.Second)
+			return err
+		})
+		if !slices.Equal(errs, []error{nil, io.EOF, nil, nil, io.ErrClosedPipe}) || time.Since(began) != 3*time.Second {
+			t.Errorf("five calls of a second, two at once, took %v and returned %v", time.Since(began), errs)
+		}
+	})
 }

@@ -8,8 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
@@ -50,16 +48,9 @@ const batchesAtOnce = 4
 func (m Metrics) Histories(ctx context.Context, all []Running, now time.Time) ([]live.History, error) {
 	members := lists.Map(all, newMember)
 	batches := batchesOf(members)
-	mixed := make([]error, len(batches))
-	var group errgroup.Group
-	group.SetLimit(batchesAtOnce)
-	for i, b := range batches {
-		group.Go(func() error {
-			mixed[i] = historyReader{m.Prometheus, now}.read(ctx, b)
-			return nil
-		})
-	}
-	_ = group.Wait() // one batch does not end the others
+	mixed := lists.Each(batches, batchesAtOnce, func(_ int, b batch) error {
+		return historyReader{m.Prometheus, now}.read(ctx, b)
+	})
 	distrustUnchecked(members)
 	whyNone := sync.OnceValue(func() string { return historyReader{m.Prometheus, now}.whyNoSeries(ctx) })
 	return lists.Map(members, func(w *member) live.History {

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/remoteload/clock"
 	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/observer"
@@ -48,14 +49,11 @@ func (k *Kubelets) Every() time.Duration { return 20 * time.Second }
 // Read may return rows with an error about other nodes.
 func (k *Kubelets) Read(ctx context.Context, targets []observer.Target) ([]Row, error) {
 	nodes := nodesOf(targets)
-	scrapes, failed := make([]Scrape, len(nodes)), make([]error, len(nodes))
-	free := make(chan struct{}, atOnce)
-	var reading sync.WaitGroup
-	for i, node := range nodes {
-		free <- struct{}{}
-		reading.Go(func() { scrapes[i], failed[i] = k.Fetch(ctx, node); <-free })
-	}
-	reading.Wait()
+	scrapes := make([]Scrape, len(nodes))
+	failed := lists.Each(nodes, atOnce, func(i int, node string) (err error) {
+		scrapes[i], err = k.Fetch(ctx, node)
+		return err
+	})
 	var rows []Row
 	for _, s := range scrapes {
 		rows = append(rows, s.translated()...)
@@ -190,16 +188,13 @@ func Collect(ctx context.Context, k *Kubelets, nodes []string, pace time.Duratio
 	c := collector{Kubelets: k, pace: cmp.Or(pace, defaultPace), free: make(chan struct{}, atOnce), emit: emit}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	failed := make([]error, len(nodes))
-	var reading sync.WaitGroup
-	for i, node := range nodes {
-		reading.Go(func() {
-			if failed[i] = c.follow(ctx, node); failed[i] != nil {
-				stop()
-			}
-		})
-	}
-	reading.Wait()
+	failed := lists.Each(nodes, len(nodes), func(_ int, node string) error {
+		err := c.follow(ctx, node)
+		if err != nil {
+			stop()
+		}
+		return err
+	})
 	return cmp.Or(failed...)
 }
 

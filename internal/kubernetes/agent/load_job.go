@@ -238,12 +238,7 @@ func (j *LoadJob) Refused(ctx context.Context) error {
 func (j *LoadJob) Close() error { return closeAll(j.senders) }
 
 func closeAll(all []*sender) error {
-	problems := make([]error, len(all))
-	var closing sync.WaitGroup
-	for i, p := range all {
-		closing.Go(func() { problems[i] = p.close() })
-	}
-	closing.Wait()
+	problems := lists.Each(all, len(all), func(_ int, p *sender) error { return p.close() })
 	return errors.Join(problems...)
 }
 

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"time"
 
-	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -17,6 +16,7 @@ import (
 	"k8s.io/client-go/tools/pager"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/observer/kube"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -110,18 +110,13 @@ const (
 // readNodes returns the throttled ratio of all containers with a CPU limit. read gets the metrics of one node; unread says which
 // nodes failed.
 func readNodes(ctx context.Context, nodes []string, read func(ctx context.Context, node string) ([]byte, error)) (throttled map[containerKey]float64, unread []string) {
-	rows, failed := make([][]kube.Row, len(nodes)), make([]error, len(nodes))
+	rows := make([][]kube.Row, len(nodes))
 	ctx, cancel := context.WithTimeout(ctx, allNodesTime)
 	defer cancel()
-	var g errgroup.Group
-	g.SetLimit(nodesAtOnce)
-	for i, node := range nodes {
-		g.Go(func() error {
-			rows[i], failed[i] = readNode(ctx, node, read)
-			return nil
-		})
-	}
-	_ = g.Wait() // the errors are in failed
+	failed := lists.Each(nodes, nodesAtOnce, func(i int, node string) (err error) {
+		rows[i], err = readNode(ctx, node, read)
+		return err
+	})
 	throttled = map[containerKey]float64{}
 	forbidden := 0
 	for i, node := range nodes {

@@ -181,16 +181,12 @@ func (p *Project) Apply(ctx context.Context, settings trial.Settings, fresh bool
 
 // each calls do for all services at once.
 func each(services []*service, do func(*service) error) error {
-	errs := make([]error, len(services))
-	var all sync.WaitGroup
-	for i, s := range services {
-		all.Go(func() {
-			if err := do(s); err != nil {
-				errs[i] = fmt.Errorf("service %s: %w", s.Name, err)
-			}
-		})
-	}
-	all.Wait()
+	errs := lists.Each(services, len(services), func(_ int, s *service) error {
+		if err := do(s); err != nil {
+			return fmt.Errorf("service %s: %w", s.Name, err)
+		}
+		return nil
+	})
 	return errors.Join(errs...)
 }
 

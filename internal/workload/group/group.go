@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/trial"
@@ -49,16 +50,12 @@ func (m *Member) Instances() []workload.Instance {
 
 // Each calls do for all members at once. Each error begins with the name of its member.
 func (g Group) Each(do func(i int, m *Member) error) error {
-	errs := make([]error, len(g))
-	var all sync.WaitGroup
-	for i, m := range g {
-		all.Go(func() {
-			if err := do(i, m); err != nil {
-				errs[i] = fmt.Errorf("%s: %w", m.Name, err)
-			}
-		})
-	}
-	all.Wait()
+	errs := lists.Each(g, len(g), func(i int, m *Member) error {
+		if err := do(i, m); err != nil {
+			return fmt.Errorf("%s: %w", m.Name, err)
+		}
+		return nil
+	})
 	return errors.Join(errs...)
 }
 
