@@ -215,13 +215,8 @@ func (r FleetRow) settings() (requested, tested trial.Settings) {
 }
 
 // Count is the number of rows in that state.
-func (f Fleet) Count(state FleetState) (n int) {
-	for _, r := range f.Rows {
-		if r.State == state {
-			n++
-		}
-	}
-	return n
+func (f Fleet) Count(state FleetState) int {
+	return lists.Count(f.Rows, func(r FleetRow) bool { return r.State == state })
 }
 
 // Judgement is Pass if every workload with real traffic passed, and there was one.

@@ -83,7 +83,7 @@ func pullRequestHead(all []Proposal) document.Document {
 }
 
 func countTested(all []Proposal) int {
-	return len(slices.DeleteFunc(slices.Clone(all), func(p Proposal) bool { return !p.Confirmed }))
+	return lists.Count(all, func(p Proposal) bool { return p.Confirmed })
 }
 
 func clustersOf(all []Proposal) (clusters []string) {

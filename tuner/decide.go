@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -265,13 +266,8 @@ func OnTopText(g trial.Goal) string {
 }
 
 // Counted is how many of the trials count against the budget's number. Those that a busy machine spoilt cost only time.
-func Counted(trials []trial.Trial) (n int) {
-	for i := range trials {
-		if !onTop(trials[i].Step) && !trials[i].OnBusyMachine() {
-			n++
-		}
-	}
-	return n
+func Counted(trials []trial.Trial) int {
+	return lists.Count(trials, func(t trial.Trial) bool { return !onTop(t.Step) && !t.OnBusyMachine() })
 }
 
 func (s *search) budgetText() string {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -182,13 +183,7 @@ func (v view) moves(f *Finding, a VPA, c Container, p Policy, r trial.Resource) 
 
 // vpaContainers is how many containers a VPA counts in one Pod.
 func (v view) vpaContainers() int {
-	n := 0
-	for _, c := range v.next {
-		if c.Role == App {
-			n++
-		}
-	}
-	return n
+	return lists.Count(v.next, func(c Container) bool { return c.Role == App })
 }
 
 // growingLimits is R10: with RequestsAndLimits the ratio of limit to request stays the same.

@@ -2,6 +2,7 @@
 package lists
 
 import (
+	"math"
 	"slices"
 	"sync"
 )
@@ -31,6 +32,19 @@ func Find[T any](all []T, matches func(T) bool) (first T, found bool) {
 	}
 	return first, false
 }
+
+// Count returns how many entries match.
+func Count[T any](all []T, matches func(T) bool) (n int) {
+	for _, x := range all {
+		if matches(x) {
+			n++
+		}
+	}
+	return n
+}
+
+// Known returns how many of the values are not NaN.
+func Known(values []float64) int { return len(values) - Count(values, math.IsNaN) }
 
 // Each calls do for every entry in a goroutine of its own, and returns the errors in the order of the entries. At most
 // atOnce calls run at the same time.

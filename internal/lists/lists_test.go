@@ -2,6 +2,7 @@ package lists
 
 import (
 	"io"
+	"math"
 	"slices"
 	"strconv"
 	"testing"
@@ -45,4 +46,10 @@ func TestEach(t *testing.T) {
 			t.Errorf("five calls of a second, two at once, took %v and returned %v", time.Since(began), errs)
 		}
 	})
+}
+
+func TestKnownCountsWhatIsNotNaN(t *testing.T) {
+	if n := Known([]float64{0, math.NaN(), 2}); n != 2 {
+		t.Errorf("got %d, want 2", n)
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/trial"
@@ -61,7 +62,7 @@ func (r historyReader) readCPU(ctx context.Context, b batch, scrape time.Duratio
 
 func (w *member) addCPU(a answer, span prometheus.Span) {
 	for _, pod := range byPod(a.series) {
-		w.MeanPods += float64(knownSteps(pod.Values)) / float64(span.Len())
+		w.MeanPods += float64(lists.Known(pod.Values)) / float64(span.Len())
 	}
 	if w.Autoscaled && len(a.series) > 0 {
 		w.Load = live.Load{Step: span.Step, Mean: map[trial.Limit][]float64{}}

@@ -63,7 +63,7 @@ func cpuDemand(warm []prometheus.Series, span prometheus.Span, covers time.Durat
 func busyBeyond(usual float64, ofAll []float64, span prometheus.Span) (busy trial.LiveUse) {
 	var days []float64
 	for day := range slices.Chunk(ofAll[1:], int(oneDay/span.Step)) {
-		if time.Duration(knownSteps(day))*span.Step > oneDay/2 {
+		if time.Duration(lists.Known(day))*span.Step > oneDay/2 {
 			days = append(days, slices.Sorted(slices.Values(day))[len(day)-max(int(dailyWork/span.Step), 1)])
 		}
 	}
@@ -100,7 +100,7 @@ func withoutStarts(runs []prometheus.Series, span prometheus.Span) (warm []prome
 			warm = append(warm, run)
 		}
 	}
-	if 2*knownSteps(prometheus.Max(warm, span)) <= knownSteps(prometheus.Max(runs, span)) {
+	if 2*lists.Known(prometheus.Max(warm, span)) <= lists.Known(prometheus.Max(runs, span)) {
 		return runs
 	}
 	return warm
@@ -138,16 +138,7 @@ func (w *member) covered(values []float64, step time.Duration) time.Duration {
 	if !stays && len(starts) >= leastRuns && time.Duration(starts[len(starts)-1]-starts[0])*step >= oneDay {
 		return time.Duration(len(values)-1-starts[0]) * step
 	}
-	return time.Duration(max(knownSteps(values)-1, 0)) * step // the first step may have one sample
-}
-
-func knownSteps(values []float64) (n int) {
-	for _, value := range values {
-		if !math.IsNaN(value) {
-			n++
-		}
-	}
-	return n
+	return time.Duration(max(lists.Known(values)-1, 0)) * step // the first step may have one sample
 }
 
 func lastOf(values []float64, length time.Duration, span prometheus.Span) []float64 {

@@ -89,7 +89,7 @@ func (c Change) releasesWithAll(restarts restartSeries, span prometheus.Span) []
 		}
 	}
 	timeOf := func(pods []prometheus.Series) time.Duration {
-		return time.Duration(knownSteps(prometheus.Max(pods, span))) * span.Step
+		return time.Duration(lists.Known(prometheus.Max(pods, span))) * span.Step
 	}
 	if len(harmed) == 0 || harmed[0] == 0 || timeOf(cleanPods) < day {
 		return nil

@@ -110,12 +110,3 @@ func (c clock) span(load []float64, step time.Duration) Span {
 	}
 	return s
 }
-
-func known(values []float64) (n int) {
-	for _, v := range values {
-		if !math.IsNaN(v) {
-			n++
-		}
-	}
-	return n
-}

@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // Rehearsal is one autoscaler over the whole history.
@@ -121,7 +123,7 @@ func (w *world) check(t *trace) *Check {
 			n, off, sum = n+1, off+math.Abs(float64(t.replicas[i])-actual), sum+max(actual, 1)
 		}
 	}
-	if n == 0 || 10*n < known(w.load) {
+	if n == 0 || 10*n < lists.Known(w.load) {
 		return nil
 	}
 	return &Check{Hours: w.minutes(n) / 60, Pods: off / float64(n), Error: off / sum, Large: off/sum > LargeError}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -120,7 +121,7 @@ func Run(c Config) (Result, error) {
 			"different in those days, or does another metric add Pods? A shorter history may fit"
 	case s.split == 0:
 		r.Advice = fmt.Sprintf("nothing is advised, because the history has only %s of data; choosing on some days and judging on others takes %d days",
-			units.Time(time.Duration(known(w.load))*w.tick), leastDays)
+			units.Time(time.Duration(lists.Known(w.load))*w.tick), leastDays)
 	default:
 		r.History.Split = new(w.at(s.split))
 		c.advise(&r, s, h)
@@ -156,7 +157,7 @@ func (c Config) search(w *world, present Settings) (*search, error) {
 		return nil, fmt.Errorf("--min-replicas and --max-replicas: the search would keep between %d and %d; allowed: 1 to %d, the lesser first", s.base.Min, s.base.Max, mostReplicas)
 	}
 	s.base.Metrics = slices.DeleteFunc(slices.Clone(present.Metrics), func(m Metric) bool { return m.Kind == Ahead })
-	data := known(w.load)
+	data := lists.Known(w.load)
 	if data < w.ticks(leastDays*day-time.Hour) { // three days of samples end a step early
 		return s, nil
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // Candidate is settings that the search has played.
@@ -74,7 +75,7 @@ func (s *search) limit(from int) float64 {
 			beyond++
 		}
 	}
-	return s.minutes(beyond) + spent*s.bound.Minutes()*s.minutes(known(s.load[from:s.split]))/day.Minutes()
+	return s.minutes(beyond) + spent*s.bound.Minutes()*s.minutes(lists.Known(s.load[from:s.split]))/day.Minutes()
 }
 
 // cheaper orders by the earlier days alone.
@@ -198,7 +199,7 @@ func (s *search) atPodHours(hours float64, reactive []Candidate) Outcome {
 func (s *search) compare(variants []Forecast, reactive []Candidate) Comparison {
 	f := variants[0]
 	c := Comparison{Method: f.Method}
-	if from := s.ticks(f.Method.period()); from > 0 && (from >= s.split || known(s.load[from:s.split]) < s.ticks(min(f.Method.period(), 2*day))) {
+	if from := s.ticks(f.Method.period()); from > 0 && (from >= s.split || lists.Known(s.load[from:s.split]) < s.ticks(min(f.Method.period(), 2*day))) {
 		c.Why = "the history is too short"
 		return c
 	}

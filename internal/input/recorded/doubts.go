@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // doubts count the signs that a log was misread.
@@ -89,8 +90,8 @@ func countStandIn(batch []*mention) int {
 		}
 	}
 	asks := func(m *mention) bool { return m.isUsers() && m.path() == path }
-	all := countOf(batch, asks)
-	missing := countOf(batch, func(m *mention) bool { return m.status == http.StatusNotFound && asks(m) })
+	all := lists.Count(batch, asks)
+	missing := lists.Count(batch, func(m *mention) bool { return m.status == http.StatusNotFound && asks(m) })
 	if strings.HasSuffix(path, ".php") || 50*missing > all && missing < all {
 		return all
 	}

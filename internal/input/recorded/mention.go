@@ -104,15 +104,6 @@ func byVoice(all []*mention, wanted func(*mention) bool) [][]*mention {
 	return groupsOf(all, wanted, func(m *mention) voice { return m.voice })
 }
 
-func countOf(all []*mention, is func(*mention) bool) (n int) {
-	for _, m := range all {
-		if is(m) {
-			n++
-		}
-	}
-	return n
-}
-
 func setRole(all []*mention, r role) {
 	for _, m := range all {
 		m.role = r

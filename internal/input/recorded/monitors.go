@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // Probe is a request that a Pod's spec has somebody send again and again: a probe or a scrape.
@@ -179,7 +181,7 @@ func takeProbesDue(lines []*mention, probes []Probe, end time.Time) {
 		return
 	}
 	due := perSecond * end.Sub(lines[0].at).Seconds()
-	found := float64(countOf(lines, func(m *mention) bool { return m.role == byMonitor && !isMonitorAgent(m.agent) }))
+	found := float64(lists.Count(lines, func(m *mention) bool { return m.role == byMonitor && !isMonitorAgent(m.agent) }))
 	if areFound, notLogged := found > due/2, float64(len(open)) < due/2; areFound || notLogged {
 		return
 	}

@@ -3,6 +3,8 @@ package recorded
 import (
 	"slices"
 	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // readDirection looks at the words of a message, or of its logger's name, for whether a client or a server wrote it.
@@ -71,8 +73,8 @@ func (l *Live) findOutgoing(all []*mention) (guessed int) {
 		}
 		return servers[m.voice] || m.host != "" && ownHosts[m.host]
 	}
-	own := countOf(all, func(m *mention) bool { return m.received() && isOwn(m) })
-	logsItsOwn := 10*own >= countOf(all, (*mention).received)
+	own := lists.Count(all, func(m *mention) bool { return m.received() && isOwn(m) })
+	logsItsOwn := 10*own >= lists.Count(all, (*mention).received)
 	for _, m := range all {
 		switch {
 		case !m.received() || isOwn(m):

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 const (
@@ -108,7 +110,7 @@ func isAnsweredIn(all, lines []*mention) bool {
 	answered, _ := tally(answers, false)
 	counts, total := tally(lines, false)
 	each := mostMessages
-	if 2*countOf(lines, hasStatus) > len(lines) {
+	if 2*lists.Count(lines, hasStatus) > len(lines) {
 		each = 1
 	}
 	found := 0

@@ -1,6 +1,10 @@
 package recorded
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
+)
 
 // The lines of a log are compared in batches, so that its length does not matter. Twice as much is held, so that the
 // last batch is not too short to tell anything.
@@ -45,7 +49,7 @@ func settleUnanswered(all []*mention) (messages int) {
 		return 0
 	}
 	for _, lines := range byVoice(all, func(m *mention) bool { return m.received() && m.voice.announces }) {
-		if 2*countOf(lines, hasStatus) < len(lines) {
+		if 2*lists.Count(lines, hasStatus) < len(lines) {
 			continue
 		}
 		for _, m := range lines {
@@ -54,8 +58,8 @@ func settleUnanswered(all []*mention) (messages int) {
 			}
 		}
 	}
-	successes := countOf(all, func(m *mention) bool { return m.received() && m.succeeded() })
-	if 10*successes < countOf(all, isOpen) {
+	successes := lists.Count(all, func(m *mention) bool { return m.received() && m.succeeded() })
+	if 10*successes < lists.Count(all, isOpen) {
 		return 0 // this log has no statuses, or only those of errors
 	}
 	for _, m := range all {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // Outline says what a file holds, as far as its top-level keys tell. The zero value stands for an empty file.
@@ -109,11 +110,7 @@ func isObject(keys []string) bool { return signsOfObject(keys) >= 2 }
 // signsOfObject returns how many of apiVersion, kind and metadata are among the keys, in any letter case. One of them
 // is common in other files, and one may be missing or misspelled in an object.
 func signsOfObject(keys []string) int {
-	signs := 0
-	for _, sign := range []string{"apiVersion", "kind", "metadata"} {
-		if slices.ContainsFunc(keys, func(key string) bool { return strings.EqualFold(key, sign) }) {
-			signs++
-		}
-	}
-	return signs
+	return lists.Count([]string{"apiVersion", "kind", "metadata"}, func(sign string) bool {
+		return slices.ContainsFunc(keys, func(key string) bool { return strings.EqualFold(key, sign) })
+	})
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/plimsoll/plimsoll/internal/input/packed"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -50,13 +51,7 @@ func decode(b []byte) (p payload, err error) {
 }
 
 func count(flags ...bool) int {
-	n := 0
-	for _, f := range flags {
-		if f {
-			n++
-		}
-	}
-	return n
+	return lists.Count(flags, func(isSet bool) bool { return isSet })
 }
 
 // checkFormat returns errNewerFormat for a newer format. It reads no other field, because those may have changed.
