@@ -3,8 +3,6 @@ package reports
 import (
 	"fmt"
 	"io"
-	"maps"
-	"math"
 	"slices"
 	"strings"
 
@@ -209,21 +207,9 @@ func fleetHeadline(f Fleet) string {
 
 // fleetSaving has a sentence for each currency; empty if no saving is known.
 func fleetSaving(f Fleet) string {
-	sums := map[string]float64{}
-	for _, r := range f.Rows {
-		if r.Saving != nil {
-			sums[r.Prices.Currency] += *r.Saving
-		}
-	}
-	var all []string
-	for _, currency := range slices.Sorted(maps.Keys(sums)) {
-		format := "The new CPU and memory requests save %s a month."
-		if sums[currency] < 0 {
-			format = "The new CPU and memory requests cost %s a month more."
-		}
-		all = append(all, Clean(fmt.Sprintf(format, money(math.Abs(sums[currency]), scenarios.Prices{Currency: currency}))))
-	}
-	return strings.Join(all, " ")
+	savings := lists.Map(f.Rows, func(r FleetRow) Proposal { return Proposal{Saving: r.Saving, Currency: r.Prices.Currency} })
+	asSentence := func(saving string) string { return "The new CPU and memory requests " + saving + "." }
+	return strings.Join(lists.Map(savingsByCurrency(savings), asSentence), " ")
 }
 
 func fleetTime(f Fleet) string {

@@ -28,7 +28,7 @@ func HTML(w io.Writer, r Run) error {
 	if err != nil {
 		return fmt.Errorf("render report.html: %w", err)
 	}
-	return writePage(w, p)
+	return writePage(w, "report.html", p)
 }
 
 // inlined has the styles and scripts of a page, in order, and the policy that allows only these.
@@ -281,17 +281,22 @@ func links(r Run, numbers ...int) []link {
 }
 
 // writePlainPage writes a page that has a document and no charts.
-func writePlainPage(w io.Writer, title, subtitle string, d document.Document) error {
+func writePlainPage(w io.Writer, title, subtitle string, d document.Document) (err error) {
 	p := page{Title: title, Subtitle: subtitle, Document: d}
+	if p.inlined, err = inline(); err != nil {
+		return err
+	}
+	return writePage(w, "plain.html", p)
+}
+
+// writePage fills in the template of this name.
+func writePage(w io.Writer, name string, data any) error {
 	t, err := template.ParseFS(assets, "page/*.html")
 	if err == nil {
-		p.inlined, err = inline()
-	}
-	if err == nil {
-		err = t.ExecuteTemplate(w, "plain.html", p)
+		err = t.ExecuteTemplate(w, name, data)
 	}
 	if err != nil {
-		return fmt.Errorf("render the page %q: %w", title, err)
+		return fmt.Errorf("render %s: %w", name, err)
 	}
 	return nil
 }

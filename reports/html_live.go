@@ -3,7 +3,6 @@ package reports
 import (
 	"encoding/json"
 	"fmt"
-	"html/template"
 	"io"
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
@@ -37,22 +36,11 @@ func HTMLLive(w io.Writer, r Run, now trial.Trial, number int) error {
 		p.Live.Figures = append(p.Live.Figures, figure{Kind: "cpu", Key: name, Title: name + ": CPU against its limit"},
 			figure{Kind: "memory", Key: name, Title: name + ": memory against its limit"})
 	}
-	return writePage(w, p)
+	return writePage(w, "report.html", p)
 }
 
 // LiveFigures is JSON for the charts of the running trial. It has all of them so far, thinned out, so that a browser keeps nothing.
 func LiveFigures(r Run, now trial.Trial) ([]byte, error) {
 	r.Trials = append(r.Trials[:len(r.Trials):len(r.Trials)], now)
 	return json.Marshal(newTrialData(r, now))
-}
-
-func writePage(w io.Writer, p page) error {
-	t, err := template.ParseFS(assets, "page/*.html")
-	if err == nil {
-		err = t.ExecuteTemplate(w, "report.html", p)
-	}
-	if err != nil {
-		return fmt.Errorf("render report.html: %w", err)
-	}
-	return nil
 }

@@ -47,7 +47,7 @@ type rehearsalData struct {
 }
 
 // ReplayHTML writes the page of a replay, which needs no network.
-func ReplayHTML(w io.Writer, r Replay) error {
+func ReplayHTML(w io.Writer, r Replay) (err error) {
 	p := replayPage{Title: Clean(r.Workload.String()), Subtitle: "replay", Document: replayDocument(r), Manifest: copied(r.Manifest)}
 	d := replayData{Zone: r.History.From.Location().String(), Lines: map[string]rehearsalData{}}
 	for _, m := range r.Present.Timeline {
@@ -60,21 +60,15 @@ func ReplayHTML(w io.Writer, r Replay) error {
 		d.Split, d.Bound = new(r.History.Split.Unix()), r.Bound.Minutes()*r.Reactive.Later.Days
 		p.Cost, d.Costs = costFigure(r)
 	}
-	t, err := template.ParseFS(assets, "page/*.html")
-	if err == nil {
-		p.inlined, err = inline("replay.js")
+	if p.inlined, err = inline("replay.js"); err != nil {
+		return err
 	}
-	if n := len(p.Scripts); err == nil { // report.js begins to draw, so it comes last
-		p.Scripts[n-2], p.Scripts[n-1] = p.Scripts[n-1], p.Scripts[n-2]
-		p.Data, err = packed(d)
-	}
-	if err == nil {
-		err = t.ExecuteTemplate(w, "replay.html", p)
-	}
-	if err != nil {
+	n := len(p.Scripts)
+	p.Scripts[n-2], p.Scripts[n-1] = p.Scripts[n-1], p.Scripts[n-2] // report.js begins to draw, so it comes last
+	if p.Data, err = packed(d); err != nil {
 		return fmt.Errorf("render the replay: %w", err)
 	}
-	return nil
+	return writePage(w, "replay.html", p)
 }
 
 func viewOf(x namedRehearsal) rehearsalView {

@@ -3,7 +3,6 @@ package reports
 import (
 	"cmp"
 	"fmt"
-	"html/template"
 	"io"
 	"slices"
 	"strconv"
@@ -81,22 +80,15 @@ func newTeamRow(p trial.Proposal) teamRow {
 }
 
 // writeTeamPage writes a page that needs no network.
-func writeTeamPage(w io.Writer, p teamPage) error {
+func writeTeamPage(w io.Writer, p teamPage) (err error) {
 	p.Columns = valueColumns()
 	for _, row := range p.Rows {
 		p.Bases = lists.AppendNew(p.Bases, row.Basis)
 	}
-	t, err := template.ParseFS(assets, "page/*.html")
-	if err == nil {
-		p.inlined, err = inline("team.js")
+	if p.inlined, err = inline("team.js"); err != nil {
+		return err
 	}
-	if err == nil {
-		err = t.ExecuteTemplate(w, "team.html", p)
-	}
-	if err != nil {
-		return fmt.Errorf("render the page %q: %w", p.Title, err)
-	}
-	return nil
+	return writePage(w, "team.html", p)
 }
 
 // historyChart shows the usage of one resource against the request and the limit.

@@ -175,22 +175,24 @@ func leftTable(all []trial.Proposal) document.Table {
 }
 
 // totalSaving is like "save $12.50 a month"; empty if no saving is known.
-func totalSaving(all []trial.Proposal) string {
+func totalSaving(all []trial.Proposal) string { return strings.Join(savingsByCurrency(all), ", and ") }
+
+// savingsByCurrency returns words such as "save $12.50 a month" for each currency in which a saving is known.
+func savingsByCurrency(all []trial.Proposal) (parts []string) {
 	sums := map[string]float64{}
 	for _, p := range all {
 		if p.Saving != nil {
 			sums[p.Currency] += *p.Saving
 		}
 	}
-	var parts []string
 	for _, currency := range slices.Sorted(maps.Keys(sums)) {
 		format := "save %s a month"
 		if sums[currency] < 0 {
 			format = "cost %s a month more"
 		}
-		parts = append(parts, fmt.Sprintf(format, units.Money(math.Abs(sums[currency]), currency)))
+		parts = append(parts, Clean(fmt.Sprintf(format, units.Money(math.Abs(sums[currency]), currency))))
 	}
-	return Clean(strings.Join(parts, ", and "))
+	return parts
 }
 
 // proposalFacts say once which workloads have no values for the same reason, and which containers are injected.
@@ -215,12 +217,7 @@ func proposalFacts(all []trial.Proposal) (facts []string) {
 }
 
 // firstAndMore is like "shop deployment/web and 9 more".
-func firstAndMore(names []string) string {
-	if len(names) == 1 {
-		return names[0]
-	}
-	return fmt.Sprintf("%s and %d more", names[0], len(names)-1)
-}
+func firstAndMore(names []string) string { return units.FirstOf(names, 1) }
 
 // warningTexts are those of the proposal, and the conflicts that the new values would bring.
 func warningTexts(p trial.Proposal) []string {

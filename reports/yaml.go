@@ -21,12 +21,11 @@ func AsYAML[T any](writeJSON func(io.Writer, T) error) func(io.Writer, T) error 
 			return fmt.Errorf("write YAML: %w", err)
 		}
 		unquote(&node)
-		e := yaml.NewEncoder(w)
-		e.SetIndent(2)
-		if err := e.Encode(&node); err != nil {
-			return fmt.Errorf("write YAML: %w", err)
+		written, err := yamlText(&node)
+		if err != nil {
+			return err
 		}
-		return e.Close()
+		return write(w, written)
 	}
 }
 

@@ -92,10 +92,4 @@ func (b *branch) leftTexts() []string {
 }
 
 // firstNames joins ten names at most, and counts the others.
-func firstNames(names []string) string {
-	const most = 10
-	if len(names) <= most {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
-}
+func firstNames(names []string) string { return units.FirstOf(names, 10) }

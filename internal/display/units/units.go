@@ -102,6 +102,14 @@ func Memory(b scenarios.Bytes) string {
 	return Number(float64(b)/float64(scenarios.GiB)) + "Gi"
 }
 
+// FirstOf joins the first names with commas, and counts those beyond most: "api, web and 9 more".
+func FirstOf(names []string, most int) string {
+	if len(names) <= most {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+}
+
 // Count writes "1 trial" or "3 trials".
 func Count[N int | int64](n N, noun string) string {
 	if n == 1 {

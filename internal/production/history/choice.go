@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling/replay/meaning"
+	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
@@ -30,11 +31,7 @@ func (c column) hasReplicas() bool {
 // listed names the first columns.
 func listed(all []column) string {
 	const most = 6
-	names := lists.Map(all[:min(len(all), most)], func(c column) string { return fmt.Sprintf(`"%.200s"`, c.name) })
-	if len(all) > most {
-		return fmt.Sprintf("%s and %d more", strings.Join(names, ", "), len(all)-most)
-	}
-	return strings.Join(names, ", ")
+	return units.FirstOf(lists.Map(all, func(c column) string { return fmt.Sprintf(`"%.200s"`, c.name) }), most)
 }
 
 // doubt says why c may hold something else than the requests of all Pods.
