@@ -2,6 +2,7 @@ package trial
 
 import (
 	"math"
+	"slices"
 	"strconv"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
@@ -76,6 +77,21 @@ func (s Settings) With(l Limit, value int64) Settings {
 		default:
 			c.MemoryLimit = scenarios.Bytes(value)
 			c.MemoryRequest = min(c.MemoryRequest, c.MemoryLimit)
+		}
+	}
+	return out
+}
+
+// WithRequest returns a copy with the request beside one limit changed.
+func (s Settings) WithRequest(l Limit, value int64) Settings {
+	out := slices.Clone(s)
+	for i := range out {
+		switch c := &out[i]; {
+		case c.Container != l.Container:
+		case l.Resource == CPU:
+			c.CPURequest = scenarios.MilliCPU(value)
+		default:
+			c.MemoryRequest = scenarios.Bytes(value)
 		}
 	}
 	return out

@@ -160,7 +160,7 @@ func (s *search) values() trial.Settings {
 func (s *search) quotas() trial.Settings {
 	settings := s.values()
 	for _, l := range s.limits {
-		settings = withRequest(settings, l.Limit, l.sizes.Request.Amount)
+		settings = settings.WithRequest(l.Limit, l.sizes.Request.Amount)
 	}
 	return s.goal.Allowed(testable(s.goal, settings))
 }
@@ -181,7 +181,7 @@ func (s *search) recommended() trial.Settings {
 	for _, l := range s.limits {
 		sizes := l.recommended
 		if sizes.Limit.Amount != settings.Limit(l.Limit) || sizes.Request.Amount != l.sizes.Request.Amount {
-			settings = withRequest(withLimit(settings, l.Limit, sizes.Limit.Amount), l.Limit, sizes.Request.Amount)
+			settings = withLimit(settings, l.Limit, sizes.Limit.Amount).WithRequest(l.Limit, sizes.Request.Amount)
 		}
 	}
 	return settings

@@ -31,21 +31,7 @@ func withLimit(settings trial.Settings, l trial.Limit, value int64) trial.Settin
 	if value > 0 {
 		return settings.With(l, value)
 	}
-	return withRequest(settings.With(l, 0), l, settings.Request(l))
-}
-
-func withRequest(settings trial.Settings, l trial.Limit, value int64) trial.Settings {
-	settings = slices.Clone(settings)
-	for i := range settings {
-		switch c := &settings[i]; {
-		case c.Container != l.Container:
-		case l.Resource == trial.CPU:
-			c.CPURequest = scenarios.MilliCPU(value)
-		default:
-			c.MemoryRequest = scenarios.Bytes(value)
-		}
-	}
-	return settings
+	return settings.With(l, 0).WithRequest(l, settings.Request(l))
 }
 
 func ampleSettings(g trial.Goal) trial.Settings {

@@ -141,19 +141,9 @@ func (k *Kube) madeOf(ctx context.Context, settings trial.Settings) (*core.Pod, 
 // smallest returns the settings with the lowest values that the search may try: each searched limit, and the request of
 // the same resource, is at its lower bound.
 func smallest(goal trial.Goal) trial.Settings {
-	all := slices.Clone(goal.Before)
+	all := goal.Before
 	for _, l := range goal.Limits {
-		for i := range all {
-			switch c := &all[i]; {
-			case c.Container != l.Container:
-			case l.Resource == trial.CPU:
-				c.CPULimit = scenarios.MilliCPU(l.Min)
-				c.CPURequest = scenarios.MilliCPU(l.Min)
-			default:
-				c.MemoryLimit = scenarios.Bytes(l.Min)
-				c.MemoryRequest = scenarios.Bytes(l.Min)
-			}
-		}
+		all = all.With(l.Limit, l.Min).WithRequest(l.Limit, l.Min)
 	}
 	return goal.Allowed(all)
 }

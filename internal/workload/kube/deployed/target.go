@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	core "k8s.io/api/core/v1"
-	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
@@ -55,15 +54,6 @@ func (t Target) PodPrefix() string {
 // Owns reports whether the target controls the Pod, directly or through a ReplicaSet. Matching labels are not enough,
 // because the selectors of workloads may overlap.
 func (t Target) Owns(pod *core.Pod) bool {
-	owner := meta.GetControllerOf(pod)
-	if owner == nil {
-		return false
-	}
-	switch t.Name {
-	case Deployment.Name:
-		return owner.Kind == "ReplicaSet" && owner.Name == t.Object+"-"+pod.Labels["pod-template-hash"]
-	case Rollout.Name:
-		return owner.Kind == "ReplicaSet" && owner.Name == t.Object+"-"+pod.Labels["rollouts-pod-template-hash"]
-	}
-	return owner.Kind == t.Name && owner.Name == t.Object
+	kind, name := kubernetes.Owner(pod)
+	return kind == t.Name && name == t.Object
 }
