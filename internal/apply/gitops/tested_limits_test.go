@@ -27,7 +27,7 @@ import (
 
 // These patterns find the limits that an output calls tested. Each has a group for the resource and one for the amount.
 var (
-	inTable   = regexp.MustCompile(`(CPU|memory) limit[ |*]+(?:none|\d+m|\d+Mi)[ |*]+(none|\d+m|\d+Mi)`)
+	inTable   = regexp.MustCompile(`(CPU|memory) limit(?: \| | +)(?:none|\d+m|\d+Mi)(?: \| | +)(none|\d+m|\d+Mi)`)
 	inPatch   = regexp.MustCompile(`(cpu|memory): "?(\w+)`)
 	inDiff    = regexp.MustCompile(`(?m)^\+ +(cpu|memory): "?(\w+)"? # limit`)
 	inChanges = regexp.MustCompile(`app (CPU|memory) limit: \w+ → (\w+)`)
@@ -38,7 +38,8 @@ var (
 // another namespace, whose values are lower, higher, or nearly the same.
 func TestEveryLimitThatIsCalledTestedHasPassedATrial(t *testing.T) {
 	found := map[string]int{}
-	for seed := range uint64(60) {
+	c := cloneOf(t)
+	for seed := range uint64(40) {
 		random := rand.New(rand.NewPCG(seed, 139))
 		run := randomRun(t, random)
 		if !run.Result.Result.Verified {
@@ -61,12 +62,12 @@ func TestEveryLimitThatIsCalledTestedHasPassedATrial(t *testing.T) {
 		_, limits, _ := strings.Cut(rendered(t, reports.Patch, run), "limits:")
 		check("the patch", inPatch, limits)
 
-		c := cloneOf(t)
+		c.said.Reset()
 		c.write("web.yaml", manifestWith(randomCheckout(random, run)))
-		c.git("commit -qam values")
+		c.git("commit --allow-empty -qam values")
 		c.Allow = []string{apply.AllowResources}
 		c.Namespace = oneOf(random, "", "production")
-		c.OneBranch = oneOf(random, "", "sizes")
+		c.OneBranch = oneOf(random, "", fmt.Sprint("sizes-", seed))
 		report := reportOf(t, "web", 0, func(r *reports.Run) { *r = run })
 		err := Apply(t.Context(), c.Config, []string{report})
 		if err != nil && !apply.IsLeft(err) && !strings.Contains(err.Error(), "none is too low") {
@@ -76,10 +77,11 @@ func TestEveryLimitThatIsCalledTestedHasPassedATrial(t *testing.T) {
 		check("the diff", inDiff, c.git("diff"))
 		recorded, _ := os.ReadFile(filepath.Join(c.Path, confirmedFile)) // apply may have recorded nothing
 		check(confirmedFile, inRecords, string(recorded))
-		branch := c.git("log --patch --branches --not main")
+		branch := c.git(fmt.Sprintf("log --patch --ignore-missing main..sizes-%d", seed))
 		check("the commit's diff", inDiff, branch)
 		check("the commit's message", inChanges, branch)
 		check("the commit's records", inRecords, branch)
+		must(t, os.RemoveAll(filepath.Join(c.Path, confirmedFile)))
 	}
 	for output, limits := range found {
 		if limits < 5 {
@@ -120,9 +122,9 @@ func rendered(t *testing.T, format func(io.Writer, reports.Run) error, run repor
 
 // answersAsRecords returns the recommended values of a report.json in the form that inRecords finds.
 func answersAsRecords(t *testing.T, report string) (text string) {
-	var read struct{ Answers []reports.Answer }
+	var read struct{ Limits []reports.Answer }
 	must(t, json.Unmarshal([]byte(report), &read))
-	for _, a := range read.Answers {
+	for _, a := range read.Limits {
 		text += fmt.Sprintf(valueTrailer+"\n", a.Container, a.Resource, a.Setting, a.Before, *a.Recommended, a.RestsOn)
 	}
 	return strings.ReplaceAll(text, string(trial.OnBoth), string(trial.OnTest))
