@@ -10,9 +10,8 @@ import (
 // http2Loop is HTTP/2 and unary gRPC on an event loop. It spreads hits over connections as connPool does for the library.
 type http2Loop struct {
 	*eventLoop
-	// requests and methods by kind. Only gRPC has methods.
+	// requests by kind.
 	requests []http2Request
-	methods  []grpcMethod
 	pools    []streamPool // by replica
 	// streams in flight, in the order of their hits, and so of their timeouts.
 	streams list[stream]
@@ -45,7 +44,7 @@ type sharedConn struct {
 const longestBatch = 16
 
 func newHTTP2Loop(loop *eventLoop, methods []grpcMethod) *http2Loop {
-	l := &http2Loop{eventLoop: loop, methods: methods, pools: slices.Repeat([]streamPool{{limit: assumedStreams}}, len(loop.replicas))}
+	l := &http2Loop{eventLoop: loop, pools: slices.Repeat([]streamPool{{limit: assumedStreams}}, len(loop.replicas))}
 	for i := range l.traffic.kinds {
 		var method *grpcMethod
 		if methods != nil {

@@ -177,15 +177,9 @@ func settingsViews(s trial.Step) []settingsView {
 func marginViews(verdict trial.Verdict) []marginView {
 	var all []marginView
 	for _, m := range verdict.Margins {
-		v := marginView{Name: m.Name, Value: unknown, Bound: m.Text(m.Bound), Ratio: unknown, Tone: "doubt"}
+		v := marginView{Name: m.Name, Value: marginValue(m), Bound: m.Text(m.Bound), Ratio: unknown, Tone: "doubt"}
 		if m.Container != "" {
 			v.Where = fmt.Sprintf("%s, replica %d", m.Container, m.Replica)
-		}
-		if m.Value != nil {
-			v.Value = m.Text(*m.Value)
-		}
-		if m.Value != nil && m.AtLeast {
-			v.Value = "≥ " + v.Value
 		}
 		if m.Ratio != nil {
 			v.Ratio, v.Bar = multiple(*m.Ratio), strconv.FormatFloat(max(0, min(100, *m.Ratio*100)), 'f', 1, 64)

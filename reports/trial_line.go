@@ -103,17 +103,18 @@ func UseLine(c trial.ContainerUse, s trial.ContainerSecond) string {
 	return strings.Join(parts, " ")
 }
 
+// marginValue returns the measured value of a margin, marked if the true value may be higher.
+func marginValue(m trial.Margin) string {
+	if m.Value != nil && m.AtLeast {
+		return "≥ " + m.Text(*m.Value)
+	}
+	return units.Or(m.Value, m.Text, unknown)
+}
+
 // Margins writes one line per SLO: met, missed or unknown. unjudged are SLOs that nothing was observed for.
 func Margins(w io.Writer, margins []trial.Margin, unjudged []string) error {
 	var b strings.Builder
 	for _, m := range margins {
-		value := unknown
-		if m.Value != nil {
-			value = m.Text(*m.Value)
-			if m.AtLeast {
-				value = "≥ " + value
-			}
-		}
 		word := "unknown"
 		switch {
 		case m.Met != nil && *m.Met:
@@ -125,7 +126,7 @@ func Margins(w io.Writer, margins []trial.Margin, unjudged []string) error {
 		if m.Unknown != "" {
 			why = " (" + Clean(m.Unknown) + ")"
 		}
-		fmt.Fprintf(&b, "%-8s %s: %s%s\n", word, Clean(m.Name), value, why)
+		fmt.Fprintf(&b, "%-8s %s: %s%s\n", word, Clean(m.Name), marginValue(m), why)
 	}
 	for _, slo := range unjudged {
 		fmt.Fprintf(&b, "%-8s %s: needs container metrics, which \"load\" does not read\n", "unjudged", Clean(slo))

@@ -107,19 +107,12 @@ func patchResources(w Workload, changed []Container) *Patch {
 	}, changed...)
 }
 
-// patchReplicas leaves a bound of 0 as it is.
-func patchReplicas(h HPA, least, most int) *Patch {
-	names := [2]string{"minReplicas", "maxReplicas"}
+// patchMaximum returns the patch that sets the most replicas of an autoscaler.
+func patchMaximum(h HPA, most int) *Patch {
 	if h.Kind == "ScaledObject" {
-		names = [2]string{"minReplicaCount", "maxReplicaCount"}
+		return mergePatch(h.Ref, object{"maxReplicaCount": most})
 	}
-	spec := object{}
-	for i, n := range []int{least, most} {
-		if n > 0 {
-			spec[names[i]] = n
-		}
-	}
-	return mergePatch(h.Ref, spec)
+	return mergePatch(h.Ref, object{"maxReplicas": most})
 }
 
 // A list in a patch replaces the whole list. So patchHPA, patchVPA and patchRange make the changes of all rules at once, and no

@@ -20,12 +20,12 @@ func replicaBounds(v view) []Finding {
 		switch {
 		case h.Max < h.Min:
 			f.Severity, f.Why = Error, fmt.Sprintf("maxReplicas %d is below minReplicas %d, which the API server refuses", h.Max, h.Min)
-			f.Fix, f.Patch = "raise maxReplicas", patchReplicas(h, 0, h.Min)
+			f.Fix, f.Patch = "raise maxReplicas", patchMaximum(h, h.Min)
 			all = append(all, f)
 			continue
 		case h.Max == h.Min:
 			f.Severity, f.Why = Warning, fmt.Sprintf("minReplicas and maxReplicas are both %d, so it never scales", h.Max)
-			f.Fix, f.Patch = "raise maxReplicas, or remove the autoscaler", patchReplicas(h, 0, 2*h.Max)
+			f.Fix, f.Patch = "raise maxReplicas, or remove the autoscaler", patchMaximum(h, 2*h.Max)
 			all = append(all, f)
 		}
 		all = append(all, v.overQuotaAtMax(h)...)
@@ -88,7 +88,7 @@ func (v view) patchMaxReplicas(h HPA) *Patch {
 	if len(v.Nodes) > 0 {
 		room = min(room, v.podsOnNodes())
 	}
-	return patchReplicas(h, 0, max(room, h.Min, 1))
+	return patchMaximum(h, max(room, h.Min, 1))
 }
 
 // neverEvicts finds VPAs whose updater waits for more replicas than there may be.

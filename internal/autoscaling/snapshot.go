@@ -119,11 +119,10 @@ type Probe struct {
 func (p Probe) budget() time.Duration { return p.Delay + time.Duration(p.Failures)*p.Period }
 
 type Pod struct {
-	Name        string
-	Containers  []Container    // as admitted
-	ByVPA       bool           // a VPA left its annotation
-	Unscheduled string         // the scheduler's message
-	Startup     *time.Duration // until Ready; nil: not known
+	Name       string
+	Containers []Container    // as admitted
+	ByVPA      bool           // a VPA left its annotation
+	Startup    *time.Duration // until Ready; nil: not known
 }
 
 type Node struct {

@@ -129,9 +129,6 @@ func (b builder) pod(o unstructured.Unstructured) error {
 	for key := range p.Annotations {
 		out.ByVPA = out.ByVPA || key == "vpaUpdates" || key == "vpaInPlaceUpdated"
 	}
-	if c := kubernetes.Condition(&p, corev1.PodScheduled, corev1.ConditionFalse); c != nil {
-		out.Unscheduled = kubernetes.Reason(c.Reason, c.Message)
-	}
 	// After a restart Ready no longer tells of the Pod's start.
 	restarted := slices.ContainsFunc(p.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return s.RestartCount > 0 })
 	if c := kubernetes.Condition(&p, corev1.PodReady, corev1.ConditionTrue); c != nil && p.Status.StartTime != nil && !restarted {
