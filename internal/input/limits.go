@@ -1,6 +1,10 @@
 package input
 
-import "fmt"
+import (
+	"fmt"
+	"maps"
+	"slices"
+)
 
 // Limits of size, in bytes after unpacking. docs/reference.md lists them for users.
 const (
@@ -34,4 +38,13 @@ func (e TooLargeError) Error() string {
 		size = fmt.Sprintf("%d KiB", e.Limit>>10)
 	}
 	return "it is larger than the limit of " + size
+}
+
+// IsTooDeep reports whether a decoded JSON or YAML value has an entry below more than so many lists and mappings.
+func IsTooDeep(value any, levels int) bool {
+	entries, _ := value.([]any)
+	if mapping, isMapping := value.(map[string]any); isMapping {
+		entries = slices.Collect(maps.Values(mapping))
+	}
+	return slices.ContainsFunc(entries, func(entry any) bool { return levels == 0 || IsTooDeep(entry, levels-1) })
 }

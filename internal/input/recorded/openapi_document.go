@@ -120,7 +120,10 @@ func (d *document) decode(text []byte) (value any, err error) {
 		if err := in.Decode(&value); err != nil {
 			return nil, err
 		}
-		return value, checkDepth(value, 0)
+		if input.IsTooDeep(value, maxNesting) {
+			return value, errTooDeep
+		}
+		return value, nil
 	}
 	in := yaml.NewDecoder(bytes.NewReader(text))
 	var root, next yaml.Node
@@ -132,21 +135,6 @@ func (d *document) decode(text []byte) (value any, err error) {
 	}
 	d.values += len(text) // more than it has without aliases
 	return d.plain(&root, 0)
-}
-
-func checkDepth(value any, depth int) (err error) {
-	if depth > maxNesting {
-		return errTooDeep
-	}
-	list, _ := value.([]any)
-	object, _ := value.(map[string]any)
-	for _, inner := range object {
-		list = append(list, inner)
-	}
-	for i := 0; i < len(list) && err == nil; i++ {
-		err = checkDepth(list[i], depth+1)
-	}
-	return err
 }
 
 // plain keeps dates and the keys of mappings as they are written.

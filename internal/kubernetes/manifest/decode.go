@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -37,7 +36,7 @@ func (d *document) decode(warn func(line int, text string)) (any, error) {
 	for _, e := range twice {
 		warn(1, e.Error()+lastCounts)
 	}
-	if err == nil && tooDeep(value, input.MaxDepth) {
+	if err == nil && input.IsTooDeep(value, input.MaxDepth) {
 		err = errTooDeep
 	}
 	return value, err
@@ -71,20 +70,6 @@ func (d *document) cutJSON() (value []byte, isJSON bool, err error) {
 type skip struct{}
 
 func (*skip) UnmarshalJSON([]byte) error { return nil }
-
-func tooDeep(value any, levels int) bool {
-	switch v := value.(type) {
-	case map[string]any:
-		for _, below := range v {
-			if levels == 0 || tooDeep(below, levels-1) {
-				return true
-			}
-		}
-	case []any:
-		return slices.ContainsFunc(v, func(below any) bool { return levels == 0 || tooDeep(below, levels-1) })
-	}
-	return false
-}
 
 // checkYAML finds what the reader of Kubernetes passes over: text after the first value, keys that are given twice, and aliases that
 // multiply the text.
