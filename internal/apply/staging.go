@@ -53,12 +53,13 @@ func (r Result) ForProduction(s autoscaling.Snapshot, now trial.Settings) (Resul
 		return r, nil
 	}
 	found := *r.Report.Result.Result
+	goal := r.Report.Goal
 	values := trial.UnchangedValues(r.Settings, "")
 	var kept []trial.Limit
 	var rising []trial.Searched
 	for i, v := range values {
-		searched, isSearched := lists.Find(r.Report.Goal.Limits, func(l trial.Searched) bool { return l.Limit == v.Limit })
-		rises, limitRises := policy.Rises(r.Report.Goal, r.Settings, now, v.Limit)
+		searched, isSearched := lists.Find(goal.Limits, func(l trial.Searched) bool { return l.Limit == v.Limit })
+		rises, limitRises := policy.Rises(goal, r.Settings, now, v.Limit)
 		today := now.Request(v.Limit)
 		if v.Setting == trial.LimitSetting {
 			rises = limitRises

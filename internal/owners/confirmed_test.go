@@ -11,7 +11,8 @@ func TestATestOfMemoryKeepsTheConfirmedCPU(t *testing.T) {
 	annotations := map[string]string{}
 	confirm := func(r trial.Resource, values scenarios.Resources) {
 		isR := func(l trial.Limit, _ string) bool { return l.Resource == r }
-		annotations[ConfirmedKey] = ConfirmedText(annotations, trial.Settings{{Container: "app", Resources: values}}, isR)
+		settings := trial.Settings{{Container: "app", Resources: values}}
+		annotations[ConfirmedKey] = ConfirmedText(annotations, settings, isR)
 	}
 	confirm(trial.CPU, scenarios.Resources{CPURequest: 900})
 	confirm(trial.CPU, scenarios.Resources{CPURequest: 400})

@@ -152,7 +152,8 @@ func randomCheckout(random *rand.Rand, run reports.Run) scenarios.Resources {
 func manifestWith(r scenarios.Resources) string {
 	head, _, _ := strings.Cut(webManifest, "resources:")
 	const field = "\n            %s: %s"
-	text := head + "resources:\n          requests:" + fmt.Sprintf(field+field, "cpu", r.CPURequest, "memory", r.MemoryRequest)
+	text := head + "resources:\n          requests:"
+	text += fmt.Sprintf(field+field, "cpu", r.CPURequest, "memory", r.MemoryRequest)
 	if r.CPULimit > 0 || r.MemoryLimit > 0 {
 		text += "\n          limits:"
 	}
@@ -184,10 +185,11 @@ func randomRun(t *testing.T, random *rand.Rand) reports.Run {
 		return scenarios.Scenario{Name: name, Kind: scenarios.Soak, Warmup: 2 * time.Second, Stages: stages}
 	}
 	bounds := scenarios.Bounds{CPUMin: 20, CPUMax: 4000, MemoryMin: 8 * scenarios.MiB, MemoryMax: 4 * scenarios.GiB}
+	app := scenarios.Container{Name: "app", Tune: true, Bounds: bounds, Resources: randomValues(random)}
 	file := scenarios.File{
 		Workload: scenarios.Workload{
 			Kind: scenarios.Kubernetes, Namespace: "shop", Object: "deploy/web", Replicas: 1,
-			Containers: []scenarios.Container{{Name: "app", Tune: true, Bounds: bounds, Resources: randomValues(random)}},
+			Containers: []scenarios.Container{app},
 			Simulated: &scenarios.SimulatedService{
 				CPUPerHit: time.Duration(1+random.IntN(6)) * time.Millisecond, BaseService: 8 * time.Millisecond,
 				MemoryBase: scenarios.Bytes(30+random.IntN(500)) * scenarios.MiB, Noise: 0.02, Seed: random.Uint64(),
@@ -195,7 +197,7 @@ func randomRun(t *testing.T, random *rand.Rand) reports.Run {
 		},
 		Scenarios: []scenarios.Scenario{soak("probe", 12*time.Second), soak("confirm", time.Minute)},
 		SLOs: []scenarios.SLO{
-			{Metric: metric.ResponseTime, Quantile: 0.99, Strict: true, Time: 100 * time.Millisecond, Text: "p99 < 100ms"},
+			{Metric: metric.ResponseTime, Quantile: 0.99, Strict: true, Time: time.Second / 10, Text: "p99 < 100ms"},
 		},
 		Tuning: scenarios.Tuning{
 			Start: scenarios.Ample, CPU: true, Memory: true, MaxTrials: 40, MaxTime: time.Hour,
@@ -210,7 +212,8 @@ func randomRun(t *testing.T, random *rand.Rand) reports.Run {
 	higherLimit := trial.LiveUse{Limit: memory, Kind: trial.LiveLimit, Amount: int64(2 * scenarios.GiB)}
 	unknownPeak := trial.LiveUse{Limit: memory, Kind: trial.LiveUnseen, Source: "its peak is not known"}
 	runner := withLivePods{sim.New(file), oneOf(random, nil, []trial.LiveUse{higherLimit, unknownPeak})}
-	trials, last, err := tuner.Search(t.Context(), goal, nil, runner, runner.Elapsed, func(trial.Trial) error { return nil })
+	discard := func(trial.Trial) error { return nil }
+	trials, last, err := tuner.Search(t.Context(), goal, nil, runner, runner.Elapsed, discard)
 	must(t, err)
 	file.Workload.Simulated = nil
 	return reports.Run{RunID: "run", Started: time.Now(), File: file, Goal: goal, Trials: trials, Result: &last}

@@ -25,7 +25,8 @@ func TestRises(t *testing.T) {
 		"the request would vanish too":   {tested: of(0, 300), found: of(50, 0), now: of(0, 300)},
 	} {
 		l := trial.Limit{Container: "app", Resource: trial.CPU}
-		if request, limit := Rises(trial.Goal{Before: c.tested}, c.found, c.now, l); request != c.request || limit != c.limit {
+		request, limit := Rises(trial.Goal{Before: c.tested}, c.found, c.now, l)
+		if request != c.request || limit != c.limit {
 			t.Errorf("%s: the request rises: %t, the limit rises: %t", name, request, limit)
 		}
 	}
