@@ -49,8 +49,8 @@ func TestAWorkloadThatHasItsValuesNeedsNoPermissionAndNoAnswer(t *testing.T) {
 			goal: trial.Goal{Limits: []trial.Searched{{Limit: trial.Limit{Container: "app",
 				Resource: trial.Memory}}}},
 			isTested: func(trial.Limit, string) bool { return true },
-			confirm: func(context.Context) error { return c.answer },
-			say:     func(text string) { said.WriteString(text) },
+			confirm:  func(context.Context) error { return c.answer },
+			say:      func(text string) { said.WriteString(text) },
 		}.patch(t.Context(), web)
 		if err != nil || recorded != c.recorded || strings.Contains(said.String(), "is not recorded") == c.recorded {
 			t.Errorf("%s: %v, recorded: %v, %s", name, err, recorded, &said)
