@@ -169,9 +169,14 @@ func (d draft) cpuLimitIsFree() string {
 	return when(d.goal.DefaultCPULimit == 0, burstsAreFree)
 }
 
-// freeCPULimit returns today's CPU limit, rounded down to a step, or 0 if there is none. This is the amount that is
-// kept when a lower limit would save no money.
-func (d draft) freeCPULimit() int64 { return d.goal.Steps.Down(trial.CPU, d.todaysBurstLimit()) }
+// freeCPULimit returns the container's own CPU limit, or else the default of a LimitRange rounded down to a step, or 0.
+// This is the amount that is kept when a lower limit would save no money.
+func (d draft) freeCPULimit() int64 {
+	if d.keepsOwnCPULimit() {
+		return d.limitInManifest()
+	}
+	return d.goal.Steps.Down(trial.CPU, d.todaysBurstLimit())
+}
 
 // runOnlyRaises returns a reason not to lower today's request or limit if the user has passed --raise-only, and ""
 // otherwise.
