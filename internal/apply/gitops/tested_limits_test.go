@@ -204,6 +204,7 @@ func randomRun(t *testing.T, random *rand.Rand) reports.Run {
 			Headroom: scenarios.Headroom{CPU: 0.2, Memory: 0.2}, Probe: "probe", Confirm: "confirm",
 			QoS:         oneOf(random, scenarios.Keep, scenarios.Burstable, scenarios.Guaranteed, scenarios.NoCPULimit),
 			MemoryLimit: oneOf(random, scenarios.KeepLimit, scenarios.LowestLimit),
+			RaiseOnly:   oneOf(random, false, false, true),
 		},
 	}
 	goal := trial.NewGoal(file)
