@@ -15,8 +15,8 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// makeGoal reads production, and makes the header of the run log. That header has the goal, which is all that later
-// steps know of the scenario file and the flags.
+// makeGoal reads production, and makes the header of the run log. That header has the goal, from which later steps
+// take the scenario file and the flags.
 func (r *run) makeGoal(ctx context.Context) error {
 	switch err := r.bed.Goal.CheckEnoughHits(); { // a copy may get only a share of the file's load
 	case err != nil && r.plan.Command == runlog.Tune:
