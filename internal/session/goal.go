@@ -32,6 +32,7 @@ func (r *run) makeGoal(ctx context.Context) error {
 	}
 	if r.Next != nil {
 		r.bed.Goal.Release = r.DescribeRelease(ctx, r.bed.File.Workload, r.bed.Version, r.history)
+		r.evidence.Live.Goal.Release = r.bed.Goal.Release // the review has to see the limits as the tuner does
 	}
 	r.bed.Goal.Launch = r.plan.Launch
 	r.contents.Header = r.newHeader()

@@ -7,8 +7,11 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/session/evidence"
+	"github.com/plimsoll/plimsoll/internal/session/release"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/session/testbed"
+	"github.com/plimsoll/plimsoll/internal/sizing/choices"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -60,3 +63,40 @@ func TestAResumedSearchLearnsOfTheLivePods(t *testing.T) {
 		}
 	}
 }
+
+// The deployed version has a limit of 1Gi and an unknown past. The manifests replace that limit, so it is no doubt.
+func TestTheDeployedLimitDoesNotUnconfirmARelease(t *testing.T) {
+	c := Config{File: "testdata/simulated.yaml", Reports: reportdir.Dir(t.TempDir())}
+	c.Choices = choices.Given{"raise-only": "true"}
+	s := newSession(c, nil, nil)
+	tested, err := s.Read(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.Next = &release.Release{Source: "k8s"}
+	tested.ForSearch(c.Choices)
+	bed := testbed.Simulate(tested.File)
+	bed.Simulated = false
+	bed.HasPast = true
+	bed.Version.Deployed = true
+	bed.Deployed = podsWithALimit{}
+	result, err := s.runOn(t.Context(), bed, &tested, &search{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if found := result.Report.Result.Result; !found.Verified || found.Settings.Limit(appMemory) != 512*mib {
+		t.Errorf("got %+v: %s", found.Settings, found.Why)
+	}
+}
+
+// podsWithALimit use little of their memory limit of 1Gi.
+type podsWithALimit struct{ evidence.Deployed }
+
+func (podsWithALimit) Build() string { return "" }
+func (podsWithALimit) Replicas() int { return 1 }
+
+func (podsWithALimit) LiveUse(context.Context) ([]trial.LiveUse, error) {
+	return append(memoryUse(trial.LiveUsage, 20), memoryUse(trial.LiveLimit, 1024)...), nil
+}
+
+func (podsWithALimit) LivePeaks(context.Context) ([]trial.LiveUse, error) { return nil, nil }

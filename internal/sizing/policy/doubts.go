@@ -36,6 +36,7 @@ func Outgrown(g trial.Goal, e Evidence, limit int64) string {
 		return ""
 	}
 	g.Tuning.MemoryLimit = scenarios.LowestLimit // that a lower limit saves nothing is no danger
+	g.Tuning.RaiseOnly = false
 	c := newContainer(g, e).withoutOwner()
 	c.headroom = 0
 	size, names := c.configured()
