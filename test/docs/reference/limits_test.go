@@ -32,7 +32,7 @@ var limits = []struct{ what, folder, name, unit string }{
 	{"All files that a LoadTest of the operator names", "internal/operator/policy", "maxUnpacked", ""},
 	{"A Pod template, token, certificate, key, .proto file or comment", inputFolder, "MaxSmallFile", ""},
 	{"A file with the value of a header or a variable", inputFolder, "MaxSmallFile", ""},
-	{"A value of `--header-from`", "internal/session", "longestHeader", ""},
+	{"A value of `--header-from`", "internal/session/subject", "longestHeader", ""},
 	{"Input from a pipe, except logs and HAR files", inputFolder, "MaxPipe", ""},
 	{"A file of manifests, or a YAML or JSON file that `apply --to` needs", inputFolder, "MaxManifests", ""},
 	{"Nesting in a manifest or a Pod template", inputFolder, "MaxDepth", "levels"},
