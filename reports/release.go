@@ -42,17 +42,29 @@ func releaseFacts(r Run) []string {
 	if r.Goal.Release == nil {
 		return nil
 	}
-	facts := besideDeployed(r)
+	facts := slices.Concat(throwawayFacts(*r.Goal.Release), besideDeployed(r))
 	if result, _ := r.ended(); result.Verified && !r.Goal.Release.New {
 		facts = append(facts, fitsToday(r))
 	}
 	return facts
 }
 
+// throwawayFacts returns a sentence for the workloads that the test has brought along, and one for its Jobs.
+func throwawayFacts(release trial.Release) (sentences []string) {
+	if names := release.Throwaway; len(names) > 0 {
+		sentences = append(sentences, fmt.Sprintf("The test used a throwaway %s, with little data. "+
+			"Real data may need more memory, so this test lowers no value.", Clean(strings.Join(names, " and "))))
+	}
+	if names := release.Jobs; len(names) > 0 {
+		sentences = append(sentences, "Before the first trial, Plimsoll ran "+Clean(strings.Join(names, ", then "))+".")
+	}
+	return sentences
+}
+
 // besideDeployed returns a sentence for each container of which both the test and the live Pods show the usage.
 func besideDeployed(r Run) (sentences []string) {
 	tested, found := lastOf(r.Trials, func(t trial.Trial) bool { return t.Step.Soak() && passed(t) })
-	if !found {
+	if isSame := r.Goal.Release.Manifests == "" && len(r.Goal.Release.Replaced) == 0; !found || isSame {
 		return nil
 	}
 	last, _ := lastOf(r.Trials)

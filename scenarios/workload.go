@@ -33,6 +33,7 @@ type Workload struct {
 	Image   string   `json:"image,omitempty"`
 	Compose []string `json:"compose,omitempty"`
 	// Services says which other Compose services start: "needed", or all if it is "all" or empty. With starts more, and Without fewer.
+	// In a cluster, With names the workloads, Jobs and manifests that the test brings along, as the file has them.
 	Services string   `json:"services,omitempty"`
 	With     []string `json:"with,omitempty"`
 	Without  []string `json:"without,omitempty"`
@@ -180,6 +181,9 @@ func workloadVariants(w *Workload) []variant {
 			containers("The containers to measure and tune.", clusterContainer), startup,
 			{key: "copy_patch", value: copyPatch(&w.CopyPatch),
 				doc: "[A patch](safety.md#a-copy-with-its-own-database) for the test copy's Pod. Not allowed with `--live`."},
+			{key: "with", value: list(&w.With, 0, func(s *string) value { return scalar(s, text()) }),
+				doc: "[What the test brings along](releases.md#bring-a-database): workloads and Jobs of the " +
+					"manifests, or manifests for tests, relative to the scenario file."},
 		}},
 		{"docker", "an image or Compose services, in a container engine", append([]field{kind}, dockerFields(w,
 			containers("The services that are measured. The first gets the load.", dockerContainer), readiness, startup)...)},

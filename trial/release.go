@@ -1,7 +1,7 @@
 package trial
 
 // Release describes a version that was tested before it was deployed: a workload from manifests, a workload with
-// other images, or both.
+// other images, or both. It also describes a test of the deployed version that brought its own dependencies.
 type Release struct {
 	// Manifests is the file or folder that has the workload, or "-" for a pipe. It is absent if only the images were
 	// replaced.
@@ -20,6 +20,11 @@ type Release struct {
 	Namespace string `json:"namespace,omitempty"`
 	// Replaced has the images that --set-image replaced, by the names of their containers.
 	Replaced map[string]string `json:"replaced_images,omitempty"`
+	// Throwaway names the workloads that the test brought along with empty volumes, such as sts/db. Little data means
+	// little memory, so such a test is no reason to lower the values of production.
+	Throwaway []string `json:"throwaway,omitempty"`
+	// Jobs names the Jobs that ran before the copy started, in their order.
+	Jobs []string `json:"jobs,omitempty"`
 	// Deployed is true if an earlier version ran in the namespace of the test.
 	Deployed bool `json:"deployed"`
 	// New is true if neither the cluster nor a Prometheus knew an earlier version.
@@ -42,5 +47,5 @@ type HelmValue struct {
 // MayLower reports whether the test knows enough of production to lower the values in the manifests. The cluster of
 // the test may be a staging cluster, whose Pods say nothing about what production needs.
 func (r Release) MayLower() bool {
-	return r.Manifests == "" || r.New || r.ProductionHistory
+	return len(r.Throwaway) == 0 && (r.Manifests == "" || r.New || r.ProductionHistory)
 }

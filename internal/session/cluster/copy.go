@@ -131,6 +131,10 @@ func (s *copied) trials(tools instruments) (trials, Abilities) {
 	}
 	can := Abilities{FollowAdvice: s.workload.FollowAdvice, Disposable: true, Replies: tools.replies}
 	can.OwnCalls = &t.own.warning
+	if s.Next != nil && len(s.Next.Throwaways) > 0 {
+		t.outside = &outsideCalls{}
+		can.OutsideCalls = t.outside.warning
+	}
 	if !isPatched(s.file) { // a patch may give it data
 		can.EmptyVolumes = s.workload.Claims()
 	}

@@ -19,6 +19,8 @@ type copyTrials struct {
 	inMesh bool
 	peers  peerWatcher
 	own    ownCalls
+	// outside is nil unless the test has brought a workload along.
+	outside *outsideCalls
 	// unreached are the last trials in a row whose load did not reach the copy.
 	unreached []trial.Doubt
 	sayUnseen sync.Once
@@ -44,6 +46,9 @@ func (t *copyTrials) RunTrial(ctx context.Context, step trial.Step) (trial.Obser
 		t.copy.SeePeers(watch)
 		return t.runUnderAlarms(ctx, step)
 	})
+	if err := t.checkThrowaways(ctx); err != nil {
+		return trial.Observation{}, err
+	}
 	if err == nil {
 		t.checkReached(&o)
 		t.lookForOwnCalls(ctx)

@@ -16,29 +16,38 @@ import (
 	"github.com/plimsoll/plimsoll/reports"
 )
 
-const ownDatabase = "test it in staging, or give the copy a database of its own (docs/safety.md)"
+const ownDatabase = "test it in staging, or bring a database along with --with (docs/releases.md)"
 
-// migrationRisk says what a version that is not deployed may do to the database. It returns "" for nil.
-func migrationRisk(v *kube.VersionPlan) string {
-	if v == nil {
+// migrationRisk says what a version that is not deployed may do to the database. It returns "" if the copy runs
+// the deployed version without Jobs, or if the test shares no database.
+func migrationRisk(plan kube.Plan) string {
+	v := plan.Version
+	if v == nil || plan.Hosts.SharesNothing() || (!v.IsNew && len(v.Jobs) == 0) {
 		return ""
 	}
 	text := "this version is not deployed, and may migrate the database as it starts"
+	if len(v.Jobs) > 0 {
+		text = reports.Clean(strings.Join(v.Jobs, ", ")) + " and the copy may migrate a shared database"
+	}
 	if len(v.InitContainers) > 0 {
 		text += " (init containers: " + reports.Clean(strings.Join(v.InitContainers, ", ")) + ")"
+	}
+	if shared := plan.Hosts.Shared(); len(plan.Hosts.Redirects) > 0 && len(shared) > 0 {
+		text += ", because the test still shares " + reports.Clean(strings.Join(shared, ", "))
 	}
 	return text
 }
 
 // headline begins the plan of a copy. The risk of a migration comes first, because nothing can undo a migration.
-func (b *planLines) headline(t deployed.Target, v *kube.VersionPlan) {
-	if v != nil {
-		fmt.Fprintf(&b.short, "WARNING: %s: %s\n", migrationRisk(v), ownDatabase)
+func (b *planLines) headline(t deployed.Target, plan kube.Plan) {
+	if risk := migrationRisk(plan); risk != "" {
+		fmt.Fprintf(&b.short, "WARNING: %s: %s\n", risk, ownDatabase)
 	}
+	v := plan.Version
 	text := "%s in namespace %s is not changed: plimsoll tests a copy of it\n"
-	if v != nil && v.Deployed {
+	if v != nil && v.IsNew && v.Deployed {
 		text = "%s in namespace %s is not changed: plimsoll tests a copy with the new version\n"
-	} else if v != nil {
+	} else if v != nil && !v.Deployed {
 		text = "%s is not deployed in namespace %s: plimsoll tests a temporary copy there\n"
 	}
 	fmt.Fprintf(&b.short, text, t, t.Namespace)
@@ -52,6 +61,7 @@ func (b *planLines) version(v *kube.VersionPlan) {
 	if len(v.Temporary) > 0 {
 		b.line("", "and copies of %s; nothing else is applied", reports.Clean(strings.Join(v.Temporary, ", ")))
 	}
+	b.lines("brings", v.Brings)
 	b.lines("secrets", v.Secrets)
 	if len(v.Images) > 0 {
 		b.line("images", "%s", reports.Clean(strings.Join(v.Images, ", ")))

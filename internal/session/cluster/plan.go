@@ -212,7 +212,7 @@ func copyPlan(
 	expires bool,
 ) *planLines {
 	b := &planLines{}
-	b.headline(t, plan.Version)
+	b.headline(t, plan)
 	pods := "one Pod"
 	if estimate.Pods > 1 {
 		pods = fmt.Sprintf("up to %d Pods", estimate.Pods)
@@ -244,8 +244,17 @@ func copyPlan(
 			b.line("", "  %s", reports.Clean(text))
 		}
 	}
-	b.line("shares", "the live databases, queues and mail server%s. What the requests do there is real", but)
-	b.line("", alsoRun)
+	switch {
+	case plan.Hosts.SharesNothing():
+		b.line("shares", "no dependency: the settings name only Pods of this test. Plimsoll can't see a host in an image")
+		estimate.Dependencies = ""
+	case len(plan.Hosts.Redirects) > 0:
+		b.line("shares", "%s. What the requests do there is real", reports.Clean(strings.Join(plan.Hosts.Shared(), ", ")))
+		b.line("", alsoRun)
+	default:
+		b.line("shares", "the live databases, queues and mail server%s. What the requests do there is real", but)
+		b.line("", alsoRun)
+	}
 	if q := file.Traffic.Queue; q != nil && q.Framework == scenarios.Sidekiq {
 		b.line("", "so a gem such as sidekiq-cron starts each periodic job a second time, unless the patch turns it off")
 	}

@@ -51,7 +51,7 @@ func risksOf(plan kube.Plan, served bool) (all []risk) {
 		}
 	}
 	const testQueue = `give it a test queue with "plimsoll init --worker" (docs/workers.md)`
-	add(plan.Version != nil, risk{AllowMigration, migrationRisk(plan.Version), ownDatabase, true})
+	add(migrationRisk(plan) != "", risk{AllowMigration, migrationRisk(plan), ownDatabase, true})
 	add(plan.Stateful, risk{allowStateful, "the Pods of a StatefulSet may form a cluster, as those of a database do, and a copy may join the live one",
 		"keep it apart with workload.copy_patch", true})
 	add(plan.Consumer != "" && !plan.Worker, risk{allowConsumer, plan.Consumer + ", so a copy would take real messages", testQueue, false})

@@ -53,6 +53,9 @@ type trials interface {
 
 // chooseSubject is the one place that asks which of the two a run tests.
 func (c connection) chooseSubject(ctx context.Context, file scenarios.File) (subject, error) {
+	if err := c.checkWithIsRead(file); err != nil {
+		return nil, err
+	}
 	if c.Live {
 		return newLive(ctx, c, file), nil
 	}

@@ -7,7 +7,10 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -33,7 +36,9 @@ type Config struct {
 	SetFlags   sources.SetFlags
 	printedSet []trial.HelmValue
 	// Images are written as CONTAINER=IMAGE.
-	Images  []string
+	Images []string
+	// With names what the test brings along: workloads and Jobs of the manifests, and manifests that only tests use.
+	With    []string
 	Purpose Purpose
 }
 
@@ -51,7 +56,7 @@ const (
 
 // Given reports whether c names anything.
 func (c Config) Given() bool {
-	return len(c.Manifests) > 0 || len(c.Images) > 0 || len(c.Values) > 0 || c.HelmRelease != "" || c.SetFlags.Given()
+	return len(c.Manifests)+len(c.Images)+len(c.Values)+len(c.With) > 0 || c.HelmRelease != "" || c.SetFlags.Given()
 }
 
 // Paths returns the manifests as a later command can name them. One "-" stands for all pipes, whose names die with
@@ -80,7 +85,7 @@ func (c Config) Arguments() string {
 	for _, image := range c.Images {
 		text += shell.Flag("--set-image", image)
 	}
-	return text
+	return text + shell.Flag("--with", strings.Join(c.With, ","))
 }
 
 // Request says which workload of the manifests is meant.
@@ -95,6 +100,8 @@ type Request struct {
 	Cluster *Cluster
 	// Piped has the content of the manifests that are pipes.
 	Piped input.Piped
+	// With has the values of workload.with, which come before those of the flag.
+	With []string
 }
 
 // Release is a version that has been read.
@@ -120,13 +127,26 @@ func (c Config) Read(ctx context.Context, request Request) (Release, error) {
 	if err := c.checkHelmFlags(); err != nil {
 		return r, fault.BadInput(err)
 	}
+	request.With = slices.Concat(request.With, c.With)
 	if len(c.Manifests) > 0 {
-		if err := r.readManifests(ctx, c, request); err != nil {
-			return r, classified(err)
-		}
+		err = r.readManifests(ctx, c, request)
+	} else {
+		err = r.readOnlyWith(ctx, c, request)
+	}
+	if err != nil {
+		return r, classified(err)
 	}
 	r.ID = r.digest()
 	return r, nil
+}
+
+// readOnlyWith adds what the test of a deployed workload brings along.
+func (r *Release) readOnlyWith(ctx context.Context, c Config, request Request) error {
+	with, err := readWith(ctx, request.With, nil, request)
+	if err != nil {
+		return err
+	}
+	return r.bring(with, nil, c.Purpose)
 }
 
 // readManifests adds the workload that the request names, and all other objects of the manifests.
@@ -146,10 +166,18 @@ func (r *Release) readManifests(ctx context.Context, c Config, request Request) 
 	if err = cmp.Or(checkUsable(all.Objects), err); err != nil {
 		return err
 	}
-	if len(parts) == 1 {
+	with, err := readWith(ctx, request.With, all.Objects, request)
+	if err != nil {
+		return err
+	}
+	candidates := slices.DeleteFunc(slices.Clone(all.Objects), with.has)
+	if len(parts) == 1 && len(wanted(candidates, parts[0].usual)) > 0 {
 		request.Object = cmp.Or(request.Object, parts[0].usual)
 	}
-	chosen, err := choose(all.Objects, request.Object)
+	if len(wanted(candidates, request.Object)) == 0 && len(wanted(all.Objects, request.Object)) > 0 {
+		return errors.New("--with names the workload that is to be tested; name only what that workload needs")
+	}
+	chosen, err := choose(candidates, request.Object)
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.name(), err)
 	}
@@ -157,7 +185,7 @@ func (r *Release) readManifests(ctx context.Context, c Config, request Request) 
 	r.Object = nameOf(*r.Workload)
 	r.Namespace = r.Workload.GetNamespace()
 	r.Warnings = warnings
-	r.Others = lists.Map(all.Objects, func(o manifest.Object) unstructured.Unstructured { return o.Unstructured })
+	r.Others = unstructuredOf(all.Objects)
 	home, _ := lists.Find(parts, func(p contents) bool { return len(wanted(p.Objects, r.Object)) > 0 })
 	r.Source = home.source
 	r.Chart = home.chart
@@ -172,10 +200,10 @@ func (r *Release) readManifests(ctx context.Context, c Config, request Request) 
 	if err != nil {
 		return fmt.Errorf("%s: %s: %w", chosen.File(), r.Object, err)
 	}
-	return nil
+	return r.bring(with, all.Objects, c.Purpose)
 }
 
-// digest returns six characters that change with the Pod template, the images and the ConfigMaps. It leaves out the
+// digest returns six characters that change with the Pod templates, the images and the ConfigMaps. It leaves out the
 // Secrets, because a chart may make new passwords each time that it is rendered.
 func (r Release) digest() string {
 	parts := []any{r.Images}
@@ -183,7 +211,10 @@ func (r Release) digest() string {
 		pod, _, _ := unstructured.NestedFieldNoCopy(r.Workload.Object, "spec", "template", "spec")
 		parts = append(parts, pod)
 	}
-	for _, o := range r.Others {
+	for _, t := range r.Brought() {
+		parts = append(parts, t.Name, t.Pod().Spec)
+	}
+	for _, o := range slices.Concat(r.Others, r.ForTests) {
 		if o.GetKind() == "ConfigMap" {
 			parts = append(parts, o.Object)
 		}

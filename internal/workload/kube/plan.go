@@ -179,6 +179,10 @@ func changesText(e *objects.Edit) string {
 type VersionPlan struct {
 	// Deployed is false if the namespace has no earlier version.
 	Deployed bool
+	// IsNew is false if the copy runs the deployed version, and differs only in what the test brings along.
+	IsNew bool
+	// Brings has a line for each workload and Job that the test brings along. Jobs has the names of those Jobs.
+	Brings, Jobs []string
 	// InitContainers run before each trial, and are the usual place of a migration.
 	InitContainers []string
 	// Images has a line such as "app runs shop/web:2" for each container that gets another image.

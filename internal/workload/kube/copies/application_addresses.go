@@ -39,9 +39,9 @@ func (a *Application) Hosts(ctx context.Context) (map[string]Host, error) {
 	all := map[string]Host{}
 	for _, s := range services.Items {
 		h := Host{Kind: "Service", Name: s.Name}
-		isItsTwin := func(t *twin) bool { return s.Name == t.name || s.Name == t.live.Name }
+		isItsTwin := func(t *twin) bool { return s.Name == t.name || s.Name == t.Service.Name }
 		if at := slices.IndexFunc(a.twins, isItsTwin); at >= 0 {
-			h.Workloads = a.twins[at].selects
+			h.Workloads = a.twins[at].Selects
 			h.Live = s.Name != a.twins[at].name
 		}
 		for _, address := range slices.Concat(s.Spec.ClusterIPs, s.Spec.ExternalIPs) {

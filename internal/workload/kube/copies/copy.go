@@ -51,6 +51,9 @@ type Copy struct {
 	hosts                    deployed.Hosts
 	// absentAccount is the ServiceAccount that only the manifests have; it may be empty.
 	absentAccount string
+	// throwaways are the workloads and then the Jobs that the test brings along, and twins stand in for Services.
+	throwaways []*throwaway
+	twins      []*twin
 }
 
 var _ kube.Subject = (*Copy)(nil)
@@ -98,6 +101,9 @@ func (k *Copy) chooseSettings(ctx context.Context) error {
 		sources = k.SettingSources(ctx, true) // the address of a database is often in a Secret
 	}
 	k.hosts = k.Hosts(ctx, sources, k.Pod().Spec, unpatched)
+	if err := k.planThrowaways(ctx, sources); err != nil {
+		return err
+	}
 	return k.bringSources(ctx)
 }
 
@@ -126,7 +132,7 @@ func (k *Copy) AddToPlan(ctx context.Context, p *kube.Plan, _ bool) error {
 	p.Copy = k.Target().String()
 	p.Stateful = k.Original().Name == deployed.StatefulSet.Name
 	p.Patched = k.patchLines
-	p.Policies = k.Policies()
+	p.Policies = append(k.Policies(), k.throwawayPolicies()...)
 	p.Unseen = k.policies.unseen
 	p.Version = k.versionPlan()
 	p.Hosts = k.hosts
@@ -139,13 +145,19 @@ func (k *Copy) AddToPlan(ctx context.Context, p *kube.Plan, _ bool) error {
 	if p.Worker && !k.File().Traffic.Queue.InPod { // its test queue is on that broker
 		p.Broker = ""
 	}
+	if k.hosts.SharesNothing() { // the broker is a throwaway one
+		p.Broker = ""
+	}
 	p.Unread = k.podSettings.UnreadSourcesOfWorkers()
 	if err := k.Exposed(ctx); err != nil {
 		return err
 	}
 	err := k.admit(ctx)
 	p.CopyService = k.service
-	return err
+	if err != nil {
+		return err
+	}
+	return k.admitThrowaways(ctx)
 }
 
 // Reclaim deletes the copy that an earlier run has left, if there is one. It fails if an object that Plimsoll did not

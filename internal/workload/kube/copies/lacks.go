@@ -17,6 +17,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // lacks returns a sentence for each thing that the workload has or would get with a deploy, and that the copy does
@@ -25,6 +26,9 @@ func (k *Copy) lacks(ctx context.Context) []string {
 	all := slices.Clone(k.sourceLacks)
 	if k.Next() != nil {
 		for _, o := range k.Next().Others {
+			if k.isBrought(deployed.ShortName(o)) {
+				continue
+			}
 			if text := cmp.Or(skippedJob(o), k.skippedPolicy(ctx, o)); text != "" {
 				all = lists.AppendNew(all, text)
 			}
@@ -38,7 +42,10 @@ var deployHook = regexp.MustCompile(`(pre|post)-(install|upgrade)|\b(Pre|Post)?S
 
 // skippedJob returns a sentence if o is a hook or a Job that a deploy would run, and else "".
 func skippedJob(o unstructured.Unstructured) string {
-	const consequence = "a test does not run it, so a migration in it is not made"
+	consequence := "a test does not run it, so a migration in it is not made"
+	if o.GetKind() != "Workflow" {
+		consequence += "; --with " + deployed.ShortName(o) + " runs it first"
+	}
 	annotations := o.GetAnnotations()
 	events := cmp.Or(annotations["argocd.argoproj.io/hook"], annotations["helm.sh/hook"])
 	name := o.GetKind() + " " + cmp.Or(o.GetName(), o.GetGenerateName())

@@ -17,6 +17,7 @@ import (
 	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -30,6 +31,9 @@ type releaseInShop struct {
 	installed []string
 	// forbidden is a resource that the user may not get, and patch is workload.copy_patch. Both may be empty.
 	forbidden, patch string
+	// with are the workloads and Jobs that the test brings along, and images are those of --set-image.
+	with   []string
+	images map[string]string
 }
 
 // webIn returns the Deployment web. pod holds keys of its container, and after a | those of the Pod.
@@ -72,6 +76,16 @@ func (r releaseInShop) open(t *testing.T) (*Copy, error) {
 	next := &deployed.NextVersion{Workload: &unstructured.Unstructured{Object: mappingOf(t, r.manifests[0])}}
 	for _, text := range r.manifests[1:] {
 		next.Others = append(next.Others, unstructured.Unstructured{Object: mappingOf(t, text)})
+	}
+	next.Images = r.images
+	for _, text := range r.with {
+		o := objects.Of(mappingOf(t, text))
+		brought := deployed.Throwaway{Name: deployed.ShortName(o.Unstructured), Object: o}
+		if o.GetKind() == deployed.Job.Name {
+			next.Jobs = append(next.Jobs, brought)
+		} else {
+			next.Throwaways = append(next.Throwaways, brought)
+		}
 	}
 	target, err := deployed.ParseTarget("shop", "deploy/web")
 	if err != nil {

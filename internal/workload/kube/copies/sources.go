@@ -75,10 +75,10 @@ func sourceReferences(field string, value any) []sourceReference {
 	return all
 }
 
-// bringSources makes the copy's Pod use temporary copies of the ConfigMaps and Secrets in the manifests. It fails with
-// a list of everything that the Pod needs and that neither the manifests nor the namespace has.
+// bringSources makes the Pods of the test use temporary copies of the ConfigMaps and Secrets in the manifests. It fails
+// with a list of everything that the Pods need and that neither the manifests nor the namespace has.
 func (k *Copy) bringSources(ctx context.Context) error {
-	if k.Next() == nil || k.Next().Workload == nil {
+	if !k.Next().HasManifests() {
 		return nil
 	}
 	namespace := k.Original().Namespace
@@ -87,9 +87,15 @@ func (k *Copy) bringSources(ctx context.Context) error {
 		return fault.BadInput(fmt.Errorf("the cluster has no namespace %s; create it, or name another with -n",
 			namespace))
 	}
-	spec, _ := objects.Path{"spec", "template", "spec"}.At(k.manifest.Object).(map[string]any)
-	missing := k.chooseAccount(ctx, spec)
-	for _, r := range sourceReferences("spec", spec) {
+	var missing []string
+	k.absentAccount, missing = k.chooseAccount(ctx, podSpecOf(k.manifest))
+	references := sourceReferences("spec", podSpecOf(k.manifest))
+	for _, t := range k.throwaways {
+		_, lacking := k.chooseAccount(ctx, podSpecOf(t.manifest))
+		missing = lists.AppendNew(missing, lacking...)
+		references = append(references, sourceReferences("spec", podSpecOf(t.manifest))...)
+	}
+	for _, r := range references {
 		lacking, err := k.bringSource(ctx, r)
 		if err != nil {
 			return err
@@ -97,13 +103,18 @@ func (k *Copy) bringSources(ctx context.Context) error {
 		missing = lists.AppendNew(missing, lacking...)
 	}
 	missing = append(missing, k.missingReferences(ctx)...)
-	missing = append(missing, k.missingServices(ctx)...)
+	services, workloads := k.missingServices(ctx)
+	missing = append(missing, services...)
 	if len(missing) == 0 {
 		return nil
 	}
-	return fault.BadInput(fmt.Errorf("nothing was created, because %s needs what namespace %s lacks:\n  %s\n"+
+	err = fault.BadInput(fmt.Errorf("nothing was created, because %s needs what namespace %s lacks:\n  %s\n"+
 		"Create these, name another namespace with -n, or give the copy others with workload.copy_patch",
 		k.Original(), namespace, strings.Join(missing, "\n  ")))
+	if len(workloads) > 0 {
+		return MissingServicesError{err, workloads}
+	}
+	return err
 }
 
 // bringSource points the reference r at a temporary copy if the manifests add something to its ConfigMap or Secret. It
@@ -160,8 +171,15 @@ func (k *Copy) describeSecret(source deployed.BroughtSource, inUse []string) {
 	}
 	if source.InNamespace {
 		text := "Secret " + source.GetName() + " keeps the values of the namespace"
-		if len(source.Keys) > 0 {
-			text += "; the manifests add " + strings.Join(source.Keys, ", ")
+		if len(source.Replaced) > 0 {
+			text = "the test takes " + strings.Join(source.Replaced, ", ") + " of Secret " + source.GetName() +
+				" from the manifests, and any other key from the namespace"
+		}
+		added := slices.DeleteFunc(slices.Clone(source.Keys), func(key string) bool {
+			return slices.Contains(source.Replaced, key)
+		})
+		if len(added) > 0 {
+			text += "; the manifests add " + strings.Join(added, ", ")
 		}
 		k.secretLines = lists.AppendNew(k.secretLines, text)
 	}
@@ -208,23 +226,22 @@ func (k *Copy) createTemporary(ctx context.Context, owner objects.Object, dryRun
 }
 
 // chooseAccount checks that the Pod's ServiceAccount exists, and returns it as missing if neither the namespace nor the
-// manifests have it. If only the manifests have the account, it changes spec to use the namespace's default account,
-// because a test creates no account and grants no rights.
-func (k *Copy) chooseAccount(ctx context.Context, spec map[string]any) (missing []string) {
+// manifests have it. If only the manifests have the account, it returns the account as absent, and changes spec to use
+// the namespace's default account, because a test creates no account and grants no rights.
+func (k *Copy) chooseAccount(ctx context.Context, spec map[string]any) (absent string, missing []string) {
 	// The field serviceAccount is a deprecated alias, which the API server still accepts.
 	name := cmp.Or(objects.Of(spec).Text("serviceAccountName"), objects.Of(spec).Text("serviceAccount"))
 	if name == "" {
-		return nil
+		return "", nil
 	}
 	_, err := k.Client().Typed.CoreV1().ServiceAccounts(k.Original().Namespace).Get(ctx, name, meta.GetOptions{})
 	if !apierrors.IsNotFound(err) {
-		return nil
+		return "", nil
 	}
 	account, brought := k.Next().Find("ServiceAccount", name)
 	if !brought {
-		return []string{"ServiceAccount " + name}
+		return "", []string{"ServiceAccount " + name}
 	}
-	k.absentAccount = name
 	delete(spec, "serviceAccountName")
 	delete(spec, "serviceAccount")
 	for _, field := range []string{"automountServiceAccountToken", "imagePullSecrets"} {
@@ -232,7 +249,7 @@ func (k *Copy) chooseAccount(ctx context.Context, spec map[string]any) (missing 
 			spec[field] = account.Object[field]
 		}
 	}
-	return nil
+	return name, nil
 }
 
 // missingReferences returns the other objects that the Pod can't start without, and that only the manifests have.
@@ -266,11 +283,15 @@ func (k *Copy) namespaceLacks(ctx context.Context, o objects.Object) bool {
 }
 
 // missingServices returns the Services of the manifests that the Pod's settings name as a host, and that the namespace
-// lacks. A chart may bring its own database, which a test does not start.
-func (k *Copy) missingServices(ctx context.Context) (missing []string) {
+// lacks. A chart may bring its own database, which a test starts only if the user names it. workloads are those that
+// the user would have to name.
+func (k *Copy) missingServices(ctx context.Context) (missing, workloads []string) {
 	own, err := k.ServicesSelecting(ctx, k.Template())
 	if err != nil {
-		return nil // the user may not list Services, so none is known to be missing
+		return nil, nil // the user may not list Services, so none is known to be missing
+	}
+	for _, t := range k.twins {
+		own = append(own, t.Service)
 	}
 	for _, s := range k.Next().Services() {
 		hasName := func(other core.Service) bool { return other.Name == s.Name }
@@ -285,9 +306,10 @@ func (k *Copy) missingServices(ctx context.Context) (missing []string) {
 		}
 		if found {
 			missing = append(missing, fmt.Sprintf("Service %s, which %s names", s.Name, setting))
+			workloads = lists.AppendNew(workloads, k.workloadsBehind(s)...)
 		}
 	}
-	return missing
+	return missing, workloads
 }
 
 // versionPlan returns what the user has to know before the copy runs a version that is not deployed. It returns nil if
@@ -298,6 +320,9 @@ func (k *Copy) versionPlan() *kube.VersionPlan {
 	}
 	p := &kube.VersionPlan{Deployed: k.IsDeployed(), Temporary: k.temporaryNames, AbsentAccount: k.absentAccount}
 	p.Secrets = k.secretLines
+	p.Brings = k.describeThrowaways()
+	p.Jobs = deployed.ThrowawayNames(k.Next().Jobs)
+	p.IsNew = k.Next().Workload != nil || len(k.Next().Images) > 0
 	spec := k.Pod().Spec
 	p.Chart = k.Next().ChartLine
 	p.InitContainers = deployed.ContainerNames(spec.InitContainers)

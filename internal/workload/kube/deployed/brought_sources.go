@@ -29,12 +29,15 @@ type BroughtSource struct {
 	Keys []string
 	// InNamespace is true for a Secret that the namespace has too. Its other keys have the namespace's values.
 	InNamespace bool
+	// Replaced are those of Keys that the namespace's Secret has too.
+	Replaced []string
 }
 
 // ReadBroughtSource returns a ConfigMap or a Secret of the manifests as the copy gets it. brought is false if the
 // manifests have no content for it. A ConfigMap is part of the release, and stays as it is. In a Secret the values of
 // the namespace win, because manifests often hold a placeholder or a newly generated password, which the database does
-// not know. The error says why the namespace's Secret could not be read.
+// not know. The keys of a throwaway database are the exception. The error says why the namespace's Secret could not be
+// read.
 func (r *Reader) ReadBroughtSource(ctx context.Context, kind, name string) (_ BroughtSource, brought bool, _ error) {
 	o, brought := r.next.FindSource(kind, name)
 	if !brought {
@@ -59,14 +62,17 @@ func (r *Reader) ReadBroughtSource(ctx context.Context, kind, name string) (_ Br
 	source.InNamespace = true
 	source.Keys = slices.DeleteFunc(source.Keys, func(key string) bool {
 		_, isInstalled := installed.Data[key]
-		return isInstalled
+		return isInstalled && !r.ownKeys[secretKey{name, key}]
 	})
 	merged := map[string]any{}
-	for _, key := range source.Keys {
-		merged[key] = base64.StdEncoding.EncodeToString([]byte(data[key]))
-	}
 	for key, value := range installed.Data {
 		merged[key] = base64.StdEncoding.EncodeToString(value)
+	}
+	for _, key := range source.Keys {
+		if merged[key] != nil {
+			source.Replaced = append(source.Replaced, key)
+		}
+		merged[key] = base64.StdEncoding.EncodeToString([]byte(data[key]))
 	}
 	o.Object["data"] = merged
 	delete(o.Object, "stringData")

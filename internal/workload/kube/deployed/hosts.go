@@ -44,21 +44,30 @@ func withoutClusterDomain(host string) string {
 
 // Hosts holds what is known about the hosts that a copy may reach.
 type Hosts struct {
-	Named []Host
+	// Named are the hosts that lead out of the test, and Redirects are the Services that lead to its own Pods.
+	Named     []Host
+	Redirects []Redirect
+	// Linked are the other Services that a setting refers to, with or without an address.
+	Linked []string
 	// Unread are the ConfigMaps and Secrets that were not read, and that may name more hosts.
 	Unread []string
 }
 
-// Hosts returns the hosts that the settings of a copy's Pod name. unpatched is that Pod without workload.copy_patch.
+// Hosts returns the hosts that the settings of a copy's Pod name, and those of the Pods that the test brings along.
+// unpatched is the copy's Pod without workload.copy_patch.
 func (r *Reader) Hosts(ctx context.Context, sources SettingSources, pod, unpatched core.PodSpec) Hosts {
-	settings := sources.Resolve(pod)
-	named := settings.namedHosts()
+	brought := sources.settingsOf(r.next.Brought())
+	pods := append([]PodSettings{sources.Resolve(pod)}, brought...)
+	dns := clusterDNS{Reader: r, services: slices.Concat(sources.services, r.next.Services()), known: map[string]bool{}}
+	hosts := Hosts{Redirects: r.Redirects(sources.services)}
+	hosts.Linked = linkedServices(pods, dns.services, hosts.Redirects)
+	named := dns.withoutRedirected(namedHostsOf(pods), hosts.Redirects)
 	beforePatch := r.hostKeys(named)
 	if !equality.Semantic.DeepEqual(pod, unpatched) {
-		beforePatch = r.hostKeys(sources.Resolve(unpatched).namedHosts())
+		beforePatch = r.hostKeys(namedHostsOf(append(brought, sources.Resolve(unpatched))))
 	}
 	inUse := beforePatch
-	if r.next != nil && r.next.Workload != nil {
+	if r.next.HasManifests() {
 		inUse = r.hostKeys(r.deployedHosts(ctx))
 	}
 	// The namespace's own ConfigMaps and Secrets may name any host, and so may the user's patch.
@@ -69,8 +78,6 @@ func (r *Reader) Hosts(ctx context.Context, sources SettingSources, pod, unpatch
 		key := r.hostKey(h.name)
 		return ofNamespace[key] || (h.setting.source == "" && !beforePatch[key])
 	}))
-	dns := clusterDNS{Reader: r, services: slices.Concat(sources.services, r.next.Services()), known: map[string]bool{}}
-	var hosts Hosts
 	listed := map[string]bool{}
 	for _, h := range named {
 		key := r.hostKey(h.name)
@@ -80,15 +87,22 @@ func (r *Reader) Hosts(ctx context.Context, sources SettingSources, pod, unpatch
 		listed[key] = true
 		host := Host{Name: h.name, Setting: h.where(), New: !inUse[key], Service: dns.localService(h.name)}
 		host.Absent = host.Service != "" && sources.servicesKnown && !hasService(sources.services, host.Service)
-		if host.New && ofManifests[key] {
+		if host.New && ofManifests[key] && r.cluster != nil {
 			host.OtherNamespace, host.InCluster = dns.otherNamespace(ctx, h.name)
 		}
 		hosts.Named = append(hosts.Named, host)
 	}
-	for _, c := range settings.containers {
-		hosts.Unread = lists.AppendNew(hosts.Unread, c.unread...)
+	for _, p := range pods {
+		for _, c := range p.containers {
+			hosts.Unread = lists.AppendNew(hosts.Unread, c.unread...)
+		}
 	}
 	return hosts
+}
+
+// namedHostsOf returns the hosts that the settings of these Pods name.
+func namedHostsOf(pods []PodSettings) []namedHost {
+	return slices.Concat(lists.Map(pods, PodSettings.namedHosts)...)
 }
 
 // deployedHosts returns the hosts that the deployed version names, with the ConfigMaps and Secrets of the namespace.

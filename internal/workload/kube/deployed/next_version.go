@@ -3,6 +3,7 @@ package deployed
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"fmt"
 	"maps"
 	"slices"
@@ -26,6 +27,10 @@ type NextVersion struct {
 	Workload *unstructured.Unstructured
 	// Others are the other objects of the manifests. None of them is applied.
 	Others []unstructured.Unstructured
+	// Throwaways are the workloads that the test brings along, and Jobs run in this order before the copy starts.
+	Throwaways, Jobs []Throwaway
+	// ForTests are the objects of the manifests that only tests use. They win over Others of the same name.
+	ForTests []unstructured.Unstructured
 	// Images replace those of the containers that have these names.
 	Images map[string]string
 	// ChartLine says for the plan how a chart was rendered. It is empty for other manifests.
@@ -63,7 +68,7 @@ func (v *NextVersion) inNamespace(namespace string) *NextVersion {
 			tested.elsewhere = append(tested.elsewhere, o)
 		}
 	}
-	tested.Others = append(tested.Others, local...) // the last object of a name wins
+	tested.Others = slices.Concat(tested.Others, local, v.ForTests) // the last object of a name wins
 	return &tested
 }
 
@@ -81,10 +86,14 @@ func (v *NextVersion) OnlyElsewhere(kind, name string) string {
 	return ""
 }
 
-// CopyName returns the name of the copy that tests this version of object. The version may be nil.
+// CopyName returns the name of the copy that tests this version of object. The version may be nil. If the test brings
+// something along, each call returns another name, so that two tests of equal manifests can run at the same time.
 func (v *NextVersion) CopyName(object string) string {
 	if v == nil {
 		return CopyName(object)
+	}
+	if len(v.Brought()) > 0 {
+		return CopyName(object + "-" + strings.ToLower(rand.Text()[:8]))
 	}
 	return CopyName(object + "-" + v.ID)
 }
@@ -149,8 +158,12 @@ func (r *Reader) ReadVersion(ctx context.Context, next *NextVersion) error {
 	if next.Workload != nil {
 		r.Initial = r.inPlaceOf(running)
 	}
-	r.replaced, err = setImages(r.Initial, next.Images)
-	return fault.BadInput(err)
+	if r.replaced, err = setImages(r.Initial, next.Images); err != nil {
+		return fault.BadInput(err)
+	}
+	r.useNewImages()
+	r.ownKeys = r.throwawayKeys()
+	return nil
 }
 
 // withManifestsHint adds to a NotFound error a hint on how to test a workload that is not deployed yet. It returns

@@ -24,6 +24,8 @@ type Reader struct {
 	// next is nil if the deployed version is tested. replaced are the images that the next version has replaced.
 	next     *NextVersion
 	replaced map[string]string
+	// ownKeys are the keys of Secrets for which the manifests win over the namespace.
+	ownKeys map[secretKey]bool
 	// running is the deployed workload. It is empty if undeployed is true.
 	running objects.Object
 	// undeployed is true if only the manifests have the workload.

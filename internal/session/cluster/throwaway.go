@@ -1,0 +1,74 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+// checkWithIsRead refuses a scenario file with the key workload.with, unless the run brings something along. A run
+// that passed over the key would use the shared database.
+func (r Request) checkWithIsRead(file scenarios.File) error {
+	if len(file.Workload.With) > 0 && len(r.Next.Brought()) == 0 {
+		return fault.BadInput(errors.New("workload.with needs a test of one workload in a copy; " +
+			"name that workload and its scenario file, and leave out --live and -l"))
+	}
+	return nil
+}
+
+// WorkloadsToBring returns the workloads of the manifests whose absence has led to err, such as sts/db. It returns nil
+// for any other error.
+func WorkloadsToBring(err error) []string {
+	missing, _ := errors.AsType[copies.MissingServicesError](err)
+	return missing.Workloads
+}
+
+// Brought returns the names of the workloads and of the Jobs that the test has brought along.
+func (b *Testbed) Brought() (workloads, jobs []string) {
+	next := b.workload.Next()
+	if next == nil {
+		return nil, nil
+	}
+	return deployed.ThrowawayNames(next.Throwaways), deployed.ThrowawayNames(next.Jobs)
+}
+
+// outsideCalls are the connections of a copy that has its own dependencies to anything else.
+type outsideCalls struct {
+	peers []string
+	// seen is true once a sidecar has reported the copy's connections.
+	seen bool
+}
+
+// warning returns what the result has to say about these connections, or "" if there are known to be none.
+func (o *outsideCalls) warning() string {
+	switch {
+	case len(o.peers) > 0:
+		return "besides its throwaway Pods, the copy connected to " + strings.Join(o.peers, ", ") +
+			". What it did there is real; --with can bring such a dependency along"
+	case !o.seen:
+		return "whether the copy connected to anything but its throwaway Pods is not known: " +
+			"only the sidecar of --metrics sidecar sees its connections"
+	}
+	return ""
+}
+
+// checkThrowaways notes the copy's connections that leave the test. It returns an error if a throwaway Pod has not
+// lasted through the trial.
+func (t *copyTrials) checkThrowaways(ctx context.Context) error {
+	if t.outside == nil || ctx.Err() != nil {
+		return nil
+	}
+	if t.counters.Peers() != nil {
+		peers, known := t.counters.Contacts(t.copy.Instances())
+		names, err := t.copy.OutsidePeers(ctx, peers)
+		t.outside.peers = lists.AppendNew(t.outside.peers, names...)
+		t.outside.seen = t.outside.seen || (known && err == nil)
+	}
+	return t.copy.CheckThrowaways(ctx)
+}

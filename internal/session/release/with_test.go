@@ -1,0 +1,113 @@
+package release
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
+)
+
+// runnable returns a workload or a Job with one container.
+func runnable(kind, metadata, container string) string {
+	version := map[bool]string{true: "batch/v1", false: "apps/v1"}[kind == "Job"]
+	return fmt.Sprintf("---\n{apiVersion: %s, kind: %s, metadata: {%s}, spec: {selector: {matchLabels: {app: db}}, "+
+		"template: {metadata: {labels: {app: db}}, spec: {containers: [{name: main, %s}]}}}}\n",
+		version, kind, metadata, container)
+}
+
+const (
+	databaseService = "---\n{apiVersion: v1, kind: Service, metadata: {name: db}, " +
+		"spec: {selector: {app: db}, ports: [{port: 5432}]}}\n"
+	operatorsDatabase = "---\n{apiVersion: postgresql.cnpg.io/v1, kind: Cluster, metadata: {name: pg}}\n"
+)
+
+// repositoryWithDatabase has manifests in k8s, and files that only tests use in test.
+func repositoryWithDatabase() map[string]string {
+	return map[string]string{
+		"k8s/web.yaml": web,
+		"k8s/db.yaml":  runnable("StatefulSet", "name: db", "image: postgres") + databaseService + operatorsDatabase,
+		"k8s/jobs.yaml": runnable("Job", "name: migrate, annotations: {helm.sh/hook: pre-upgrade}", "image: web") +
+			runnable("Job", "generateName: seed-", "image: web") + runnable("Job", "name: web", "image: IMAGE"),
+		"test/cache.yaml": runnable("Deployment", "name: cache", "image: redis") + "---\n" + settings,
+		"test/pod.yaml": "{apiVersion: v1, kind: Pod, metadata: {name: fill}, " +
+			"spec: {restartPolicy: Never, containers: [{name: a, image: a}]}}",
+		"test/pg.yaml":       operatorsDatabase,
+		"test/settings.yaml": settings,
+		"test/empty.yaml":    "",
+	}
+}
+
+func TestWithNamesWorkloadsAndJobs(t *testing.T) {
+	inFolderWith(t, repositoryWithDatabase())
+	for with, want := range map[string]string{
+		"db":                               "[sts/db] []",
+		"statefulset/db,db,sts/db":         "[sts/db] []",
+		"seed,db,job/migrate":              "[sts/db] [job/seed job/migrate]",
+		"k8s/db.yaml":                      "an operator",
+		"db,test/pod.yaml,test/cache.yaml": "[sts/db deploy/cache] [pod/fill]",
+		"dv":                               "no such workload or Job; the manifests have sts/db, job/migrate",
+		"db,web":                           "the manifests have 2 of that name",
+		"db,deploy/web":                    "names the workload that is to be tested",
+		"db,job/web":                       `the image "IMAGE" of container main is a placeholder`,
+		"pg":                               "--with pg: an operator creates the Pods of Cluster pg",
+		"cluster/pg":                       "an operator creates the Pods of Cluster pg",
+		"db,test/pg.yaml":                  "an operator creates the Pods of Cluster pg",
+		"db,test/empty.yaml":               "holds no Kubernetes object",
+		"migrate":                          "there are 2 workloads",
+	} {
+		c := Config{Manifests: []string{"k8s"}, With: strings.Split(with, ",")}
+		r, err := c.Read(t.Context(), Request{})
+		got := fmt.Sprint(deployed.ThrowawayNames(r.Throwaways), deployed.ThrowawayNames(r.Jobs))
+		if err != nil {
+			got = err.Error()
+		}
+		if !strings.Contains(got, want) || (err == nil && r.Object != "deploy/web") {
+			t.Errorf("--with %s: got %s for %s, want %s", with, got, r.Object, want)
+		}
+		if err != nil && fault.KindOf(err) != fault.KindOf(fault.BadInput(err)) {
+			t.Errorf("--with %s: the error is not bad input", with)
+		}
+	}
+}
+
+func TestWithNeedsNoManifestsForAFile(t *testing.T) {
+	inFolderWith(t, repositoryWithDatabase())
+	read := func(with ...string) (Release, error) {
+		return Config{With: with}.Read(t.Context(), Request{Object: "deploy/web"})
+	}
+	one, err := read("test/cache.yaml")
+	again, _ := read("test/cache.yaml")
+	more, _ := read("test/cache.yaml", "test/pod.yaml")
+	if err != nil || len(one.Throwaways) != 1 || len(one.ForTests) != 2 {
+		t.Fatalf("got %+v, %v", one, err)
+	}
+	if one.ID != again.ID || one.ID == more.ID || one.CopyName("web") == again.CopyName("web") {
+		t.Errorf("equal tests need one ID to resume, and two copies; got the IDs %s, %s and %s", one.ID, again.ID, more.ID)
+	}
+	for with, want := range map[string]string{"sts/db": "add its manifests", "test/settings.yaml": "no workload"} {
+		if _, err := read(with); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("--with %s: got %v, want %s", with, err, want)
+		}
+	}
+	if got := (Config{With: []string{"db", "a b.yaml"}}).Arguments(); got != " --with 'db,a b.yaml'" {
+		t.Errorf("a printed command has%s", got)
+	}
+}
+
+func TestSharesNothingByTheManifestsAlone(t *testing.T) {
+	for settings, want := range map[string]bool{
+		"env: [{name: DB_HOST, value: db.shop.svc}]":                              true,
+		"env: [{name: DB_HOST, value: db}, {name: REDIS_HOST, value: cache}]":     false,
+		"env: [{name: DB_HOST, value: db.production}]":                            false,
+		"env: [{name: DB_HOST, value: db}], envFrom: [{secretRef: {name: more}}]": false,
+	} {
+		inFolderWith(t, map[string]string{"all.yaml": strings.Replace(web, "resources:", settings+", resources:", 1) +
+			runnable("StatefulSet", "name: db", "image: postgres") + databaseService})
+		r, err := Config{Manifests: []string{"all.yaml"}, With: []string{"db"}}.Read(t.Context(), Request{})
+		if err != nil || r.SharesNothing("shop") != want {
+			t.Errorf("%s: want %v; the error is %v", settings, want, err)
+		}
+	}
+}

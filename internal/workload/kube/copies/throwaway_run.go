@@ -1,0 +1,276 @@
+package copies
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	batch "k8s.io/api/batch/v1"
+	core "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/sleep"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+const (
+	// leastThrowawayStart is the time that a throwaway Pod gets to pull its image and become Ready, unless
+	// workload.startup is longer.
+	leastThrowawayStart = 5 * time.Minute
+	// mostCrashes of a throwaway Pod end the wait for it.
+	mostCrashes = 3
+	// throwawayPoll is the pause between two looks at the throwaway Pods.
+	throwawayPoll = time.Second / 2
+)
+
+// Begin creates the copy, without Pods so far. It then starts the workloads that the test brings along, and runs the
+// Jobs. Call Reserve first.
+func (k *Copy) Begin(ctx context.Context) error {
+	if err := k.Kube.Begin(ctx); err != nil || len(k.throwaways) == 0 {
+		return err
+	}
+	return k.Explained(k.startThrowaways(ctx))
+}
+
+// startThrowaways creates the twins first, so that no Pod ever starts with the address of a live Service. Before the
+// Jobs it waits only for the workloads that have a Service, because a worker may need the Jobs' work to become Ready.
+func (k *Copy) startThrowaways(ctx context.Context) error {
+	workloads := slices.DeleteFunc(slices.Clone(k.throwaways), (*throwaway).isJob)
+	err := k.Patiently(ctx, func(ctx context.Context) error {
+		if err := k.createTwins(ctx); err != nil {
+			return err
+		}
+		if err := k.link(ctx, k.twins, deployed.TheCopy); err != nil {
+			return err
+		}
+		return k.createThrowaways(ctx, workloads)
+	})
+	if err != nil {
+		return err
+	}
+	served := slices.DeleteFunc(slices.Clone(workloads), func(t *throwaway) bool { return len(k.twinsOf(t)) == 0 })
+	if err := k.awaitThrowaways(ctx, served); err != nil {
+		return err
+	}
+	for _, job := range k.throwaways[len(workloads):] {
+		if err := k.runJob(ctx, job); err != nil {
+			return err
+		}
+	}
+	others := slices.DeleteFunc(workloads, func(t *throwaway) bool { return slices.Contains(served, t) })
+	return k.awaitThrowaways(ctx, others)
+}
+
+// admitThrowaways creates all that the test brings along in a dry run, and returns the cluster's refusal if there is
+// one.
+func (k *Copy) admitThrowaways(ctx context.Context) error {
+	if err := k.createTwins(ctx, meta.DryRunAll); err != nil {
+		return err
+	}
+	return k.createThrowaways(ctx, k.throwaways, meta.DryRunAll)
+}
+
+func (k *Copy) createTwins(ctx context.Context, dryRun ...string) error {
+	for _, t := range k.twins {
+		if err := k.createTwin(ctx, t, dryRun...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// createThrowaways creates a Pod or a Job for each, with the addresses of the twins. In a dry run the twins have none.
+func (k *Copy) createThrowaways(ctx context.Context, all []*throwaway, dryRun ...string) error {
+	for _, t := range all {
+		linked := objects.NewEdit(t.manifest.Object)
+		if len(dryRun) == 0 {
+			template, _ := t.manifest.Template() // it was valid before
+			if err := writeLinks(linked, template, t.settings, k.twins, t.index); err != nil {
+				return err
+			}
+		}
+		resource := core.SchemeGroupVersion.WithResource("pods")
+		if t.isJob() {
+			resource = deployed.Job.Resource
+		}
+		store := objects.StoreOf(k.Client(), resource, k.Target().Namespace)
+		isOurs := func(objects.Object) bool { return true } // the name has the ID of the run
+		if _, err := store.Create(ctx, k.throwawayObject(t, objects.Of(linked.Object)), isOurs, dryRun...); err != nil {
+			return fmt.Errorf("--with: create a throwaway copy of %s: %w", t.Name, err)
+		}
+	}
+	return nil
+}
+
+// awaitThrowaways waits until the Pods of these workloads are Ready, and their twins can be expected to reach them.
+func (k *Copy) awaitThrowaways(ctx context.Context, workloads []*throwaway) error {
+	began := time.Now()
+	patience := max(k.File().Workload.Startup, leastThrowawayStart)
+	var routed time.Time
+	for _, t := range workloads {
+		k.Say("starting a throwaway " + t.Name)
+		addressed := false
+		err := poll(ctx, func() (bool, error) {
+			pod, err := k.throwawayPod(ctx, t)
+			if err != nil {
+				return false, err
+			}
+			if !addressed && pod.Status.PodIP != "" {
+				addressed = true
+				routed = time.Now().Add(routedWithin)
+			}
+			t.restarts = restartsOf(pod)
+			switch {
+			case !deployed.ReadySince(pod).IsZero():
+				return true, nil
+			case t.restarts >= mostCrashes || isStuck(pod):
+				return false, k.failure(ctx, t, pod, "does not start")
+			case time.Since(began) > patience:
+				return false, k.failure(ctx, t, pod, fmt.Sprintf("is not Ready after %v; workload.startup can "+
+					"allow more", patience))
+			}
+			return false, nil
+		})
+		if err != nil {
+			return err
+		}
+		k.Say(fmt.Sprintf("✓ %s is Ready after %v", t.Name, time.Since(began).Round(time.Second)))
+	}
+	sleep.For(ctx, time.Until(routed)) // the next call to the cluster reports an interruption
+	return nil
+}
+
+// runJob runs the Job to its end. The error of a failed Job has its log.
+func (k *Copy) runJob(ctx context.Context, t *throwaway) error {
+	k.Say("running " + t.Name)
+	began := time.Now()
+	create := func(ctx context.Context) error { return k.createThrowaways(ctx, []*throwaway{t}) }
+	if err := k.Patiently(ctx, create); err != nil {
+		return err
+	}
+	var newest *core.Pod // the Job's controller deletes a running Pod at the deadline
+	err := poll(ctx, func() (bool, error) {
+		job, err := k.readJob(ctx, t)
+		if err != nil {
+			return false, err
+		}
+		pods, err := k.listPods(ctx, deployed.CopyLabel+"="+job.Name)
+		if err != nil {
+			return false, err
+		}
+		if len(pods) > 0 {
+			byAge := func(a, b core.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) }
+			newest = new(slices.MaxFunc(pods, byAge))
+		}
+		for _, c := range job.Status.Conditions {
+			switch {
+			case c.Status != core.ConditionTrue:
+			case c.Type == batch.JobComplete || c.Type == batch.JobSuccessCriteriaMet:
+				return true, nil
+			case c.Type == batch.JobFailed || c.Type == batch.JobFailureTarget:
+				return false, k.failure(ctx, t, newest, "failed ("+c.Reason+")")
+			}
+		}
+		if (newest != nil && isStuck(newest)) || (newest == nil && time.Since(began) > time.Minute) {
+			return false, k.failure(ctx, t, newest, "does not start")
+		}
+		return false, nil
+	})
+	if err == nil {
+		k.Say(fmt.Sprintf("✓ %s is complete after %v", t.Name, time.Since(began).Round(time.Second)))
+	}
+	return err
+}
+
+// CheckThrowaways returns an error if a throwaway Pod has gone or has restarted since the copy was allowed to start.
+// The copy's errors are then not its own, and the work of the Jobs may be lost.
+func (k *Copy) CheckThrowaways(ctx context.Context) error {
+	for _, t := range slices.DeleteFunc(slices.Clone(k.throwaways), (*throwaway).isJob) {
+		pod, err := k.throwawayPod(ctx, t)
+		if err != nil {
+			return err
+		}
+		if restartsOf(pod) > t.restarts || pod.Status.Phase == core.PodFailed {
+			return k.failure(ctx, t, pod, "ended during the test, so the trial says nothing about the copy")
+		}
+	}
+	return nil
+}
+
+// Close deletes the copy with all that it owns, and waits until the throwaway Pods are gone too.
+func (k *Copy) Close(ctx context.Context) error {
+	if err := k.Kube.Close(ctx); err != nil || len(k.throwaways) == 0 || k.CopyUID == "" {
+		return err
+	}
+	err := poll(ctx, func() (bool, error) {
+		pods, err := k.listPods(ctx, throwawayLabel+"="+k.Target().Object)
+		return len(pods) == 0, err
+	})
+	if err != nil {
+		return fmt.Errorf("the cluster has not yet ended the throwaway Pods, and goes on with that by itself: %w", err)
+	}
+	return nil
+}
+
+// poll calls look until look is done or fails.
+func poll(ctx context.Context, look func() (done bool, err error)) error {
+	for {
+		done, err := look()
+		if ctx.Err() == nil && (done || err != nil) {
+			return err
+		}
+		if !sleep.For(ctx, throwawayPoll) {
+			return errors.New(trial.Interruption(ctx))
+		}
+	}
+}
+
+// throwawayPod reads the Pod of a workload.
+func (k *Copy) throwawayPod(ctx context.Context, t *throwaway) (pod *core.Pod, err error) {
+	err = kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
+		pod, err = k.Client().Typed.CoreV1().Pods(k.Target().Namespace).Get(ctx, t.manifest.GetName(), meta.GetOptions{})
+		return err
+	})
+	if apierrors.IsNotFound(err) || (err == nil && pod.DeletionTimestamp != nil) {
+		return nil, fmt.Errorf("the throwaway Pod of %s was deleted, and its data with it; run the test again", t.Name)
+	}
+	return pod, err
+}
+
+func (k *Copy) readJob(ctx context.Context, t *throwaway) (job *batch.Job, err error) {
+	err = kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
+		job, err = k.Client().Typed.BatchV1().Jobs(k.Target().Namespace).Get(ctx, t.manifest.GetName(), meta.GetOptions{})
+		return err
+	})
+	return job, err
+}
+
+func (k *Copy) listPods(ctx context.Context, selector string) ([]core.Pod, error) {
+	list, err := objects.ListSome(ctx, k.Client().Typed.CoreV1().Pods(k.Target().Namespace).List, selector)
+	if err != nil {
+		return nil, err
+	}
+	return list.Items, nil
+}
+
+// restartsOf returns the sum of the restarts of the Pod's containers.
+func restartsOf(pod *core.Pod) (sum int32) {
+	for _, s := range kubernetes.ContainerStatuses(pod) {
+		sum += s.RestartCount
+	}
+	return sum
+}
+
+// isStuck reports whether the Pod has a container that will not start, however long one waits.
+func isStuck(pod *core.Pod) bool {
+	final := []string{"ImagePullBackOff", "ErrImageNeverPull", "InvalidImageName", "CreateContainerConfigError"}
+	return slices.ContainsFunc(kubernetes.ContainerStatuses(pod), func(s core.ContainerStatus) bool {
+		return s.State.Waiting != nil && slices.Contains(final, s.State.Waiting.Reason)
+	})
+}

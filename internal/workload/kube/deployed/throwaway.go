@@ -1,0 +1,76 @@
+package deployed
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	core "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/lists"
+)
+
+// Throwaway is a workload or a Job of the manifests that a test brings along, such as a database or its migration. The
+// object has a valid Pod template.
+type Throwaway struct {
+	// Name is like sts/db or job/migrate.
+	Name string
+	objects.Object
+}
+
+// Pod returns the Pod template of the workload or the Job.
+func (t Throwaway) Pod() core.PodTemplateSpec {
+	template, _ := t.Template() // the reader of the manifests has checked it
+	return template
+}
+
+// ThrowawayNames returns the names of the workloads or Jobs.
+func ThrowawayNames(all []Throwaway) []string {
+	return lists.Map(all, func(t Throwaway) string { return t.Name })
+}
+
+// ShortName returns the name by which a user brings the object along, such as sts/db or job/migrate. An object without
+// a name is known by its generateName.
+func ShortName(o unstructured.Unstructured) string {
+	kind := strings.ToLower(o.GetKind())
+	return cmp.Or(kinds()[kind].Short, kind) + "/" + cmp.Or(o.GetName(), strings.TrimRight(o.GetGenerateName(), "-"))
+}
+
+// Brought returns the workloads and then the Jobs that the test brings along. The version may be nil.
+func (v *NextVersion) Brought() []Throwaway {
+	if v == nil {
+		return nil
+	}
+	return slices.Concat(v.Throwaways, v.Jobs)
+}
+
+// HasManifests reports whether the copy may take settings from manifests. The version may be nil.
+func (v *NextVersion) HasManifests() bool {
+	return v != nil && (v.Workload != nil || len(v.ForTests) > 0)
+}
+
+// withSuccessors returns copies of the workloads or Jobs in which each image has become its successor, if it has one.
+// A migration has to come from the same release as the copy.
+func withSuccessors(all []Throwaway, successors map[string]string) []Throwaway {
+	return lists.Map(all, func(t Throwaway) Throwaway {
+		t.Object = objects.Of(t.DeepCopy().Object)
+		for _, c := range objects.ContainersAt(t.Object.Object, "spec", "template", "spec") {
+			if image := successors[objects.Of(c).Text("image")]; image != "" {
+				c["image"] = image
+			}
+		}
+		return t
+	})
+}
+
+// useNewImages gives the workloads and Jobs that the test brings along the images of --set-image.
+func (r *Reader) useNewImages() {
+	successors := map[string]string{}
+	for container, image := range r.next.Images {
+		successors[r.replaced[container]] = image
+	}
+	r.next.Throwaways = withSuccessors(r.next.Throwaways, successors)
+	r.next.Jobs = withSuccessors(r.next.Jobs, successors)
+}
