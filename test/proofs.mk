@@ -14,11 +14,11 @@ KIND_IMAGE ?= kindest/node:v1.37.0@sha256:a1ed56cfb0e7b93589bdf97c8cd566405a2659
 kind = sigs.k8s.io/kind@v0.33.0
 
 # These tests start the programs of `make build`; without the variables each test builds its own.
-kill check-versions restore e2e-v2 e2e-long hold days evidence history learned compare rollout paused-rollout: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
+kill check-versions restore e2e-v2 e2e-long throwaway hold days evidence history learned compare rollout paused-rollout: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
 kill restore e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
 
 # These targets run tests that call tier.Proof.
-check-versions e2e-v2 e2e-long hold days evidence whole-cluster weeks history: export PLIMSOLL_TIER = proof
+check-versions e2e-v2 e2e-long throwaway hold days evidence whole-cluster weeks history: export PLIMSOLL_TIER = proof
 learned stall compare releases rollout paused-rollout: export PLIMSOLL_TIER = proof
 # These targets run tests of earlier tiers, with more cases.
 kill restore e2e-engine: export PLIMSOLL_TIER = e2e
@@ -28,7 +28,7 @@ hold stall history compare releases: export CGO_ENABLED = 0
 hold stall history compare releases: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 
 .PHONY: proofs race test-fresh platforms fuzz kill check-versions restore examples test-v2
-.PHONY: e2e e2e-engine e2e-v2 e2e-kind e2e-long
+.PHONY: e2e e2e-engine e2e-v2 e2e-kind e2e-long throwaway
 .PHONY: hold days evidence whole-cluster weeks history learned ordinary visits starters stall compare releases
 .PHONY: rollout paused-rollout full-node
 
@@ -97,6 +97,10 @@ e2e-kind: build .cache/bin/kind ## Behaviour: whether the cluster tests pass on 
 e2e-long: build ## Behaviour: whole searches work on a cluster, and 50 killed runs are restored; two hours
 	@if [ -z "$$PLIMSOLL_CLUSTER$$PLIMSOLL_KUBECONFIG" ]; then $(MAKE) cluster-needs; fi
 	$(GO) test -count=1 -v -timeout 5h -run '$(or $(ONLY),^TestLong)' ./test/e2e/kube -args -seed=$(or $(SEED),0)
+
+throwaway: build ## Behaviour: tests bring real databases, harm no shared one, and leave nothing; 40 minutes
+	@if [ -z "$$PLIMSOLL_CLUSTER$$PLIMSOLL_KUBECONFIG" ]; then $(MAKE) cluster-needs; fi
+	$(GO) test -count=1 -v -timeout 2h -run '$(or $(ONLY),^TestThrowaway)' ./test/e2e/kube -args -seed=$(or $(SEED),0)
 
 # Proofs that its values hold
 
