@@ -75,7 +75,7 @@ left out, guessed or changed.`,
 		},
 		RunE: func(c *cobra.Command, args []string) error {
 			if config.Release.Given() && (weekly || job || config.Docker.Given()) {
-				return usage(errors.New("manifests and --set-image do not go with --weekly, --job or Docker"))
+				return usage(errors.New("manifests, --set-image and --with do not go with --weekly, --job or Docker"))
 			}
 			if len(config.Cluster.Allow) > 0 && (host == "" || weekly) {
 				return usage(errAllowNeedsClusterStage)

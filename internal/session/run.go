@@ -65,7 +65,7 @@ func (s *session) run(ctx context.Context, tested *subject.Subject, c command) (
 		return nil, nil
 	}
 	if err != nil {
-		return nil, err
+		return nil, s.WithCommandThatBrings(err, string(plan.Command), *tested)
 	}
 	s.opened = true
 	return s.runOn(ctx, bed, tested, c)
@@ -103,10 +103,14 @@ func (s *session) newRun(tested *subject.Subject, plan testbed.Plan, bed *testbe
 // goal returns the goal that the run log keeps.
 func (r *run) goal() trial.Goal { return r.contents.Header.Goal }
 
-// remarks returns the warnings and the notes that say what the result lacks, whatever its trials have shown.
+// remarks returns the warnings and the notes that say what the result lacks, whatever its trials have measured.
 func (r *run) remarks() (warnings, notes []string) {
-	if r.Learned == nil {
-		return r.bed.Warnings, r.bed.Notes
+	warnings = r.bed.Warnings
+	if r.bed.OutsideCalls != nil {
+		warnings = slices.Concat(warnings, r.bed.OutsideCalls())
 	}
-	return slices.Concat(r.bed.Warnings, r.Learned.Warnings()), slices.Concat(r.bed.Notes, r.Learned.Notes())
+	if r.Learned == nil {
+		return warnings, r.bed.Notes
+	}
+	return slices.Concat(warnings, r.Learned.Warnings()), slices.Concat(r.bed.Notes, r.Learned.Notes())
 }

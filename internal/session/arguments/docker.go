@@ -20,7 +20,7 @@ type Docker struct {
 }
 
 // Choose puts the image or the Compose file that the arguments name into c.Docker. It refuses these flags if the
-// arguments name neither.
+// arguments name neither, except for --with, which then is for a test in a cluster.
 func (f Docker) Choose(args []string, c *subject.Config) error {
 	d, file, is := subject.ChooseDocker(append(slices.Clone(args), "")[0], c.Docker.Files)
 	d.With = c.Docker.With
@@ -29,9 +29,13 @@ func (f Docker) Choose(args []string, c *subject.Config) error {
 	switch is = is && len(args) <= 1 && !f.IsCommand; {
 	case !is && (f.Service != "" || f.Port != 0 || (!f.TakesApplications && f.Entry != "")):
 		return errors.New("--service, --entry and --port need a Compose file or docker://IMAGE as the argument")
-	case len(d.With)+len(d.Without)+len(d.Empty) > 0 && (!is || d.Image != ""), f.IsInit && file != "":
-		return errors.New("--with, --without, --empty and the -f of init are for Compose files")
+	case len(d.Without)+len(d.Empty) > 0 && (!is || d.Image != ""), f.IsInit && file != "":
+		return errors.New("--without, --empty and the -f of init are for Compose files")
+	case len(d.With) > 0 && is && d.Image != "":
+		return errors.New("--with is for Compose files, and for a workload in a cluster")
 	case !is:
+		c.Release.With = d.With
+		c.Docker.With = nil
 		return nil
 	case !d.Given():
 		return errors.New("name an image, as in docker://shop/web:dev")

@@ -34,7 +34,7 @@ func (s Scope) Choose(each *subject.Config, several *fleet.Config) (isFleet bool
 		return false, nil
 	case each.Release.Given() && !s.Has("entry"):
 		if s.Has("selector") || several.AllNamespaces || s.Folder != "" {
-			return false, errors.New("manifests and --set-image are for one workload; leave out -l, -A " +
+			return false, errors.New("manifests, --set-image and --with are for one workload; leave out -l, -A " +
 				"and folders of scenario files")
 		}
 		return false, nil

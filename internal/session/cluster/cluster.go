@@ -100,8 +100,8 @@ type Abilities struct {
 	EmptyVolumes []string
 	// OwnCalls becomes a warning once the copy has called the live Pods by their own address. It may be nil.
 	OwnCalls *string
-	// OutsideCalls returns a warning unless the copy has connected only to its throwaway Pods. It is nil without such Pods.
-	OutsideCalls func() string
+	// OutsideCalls returns a warning unless the copy has connected only to its throwaway Pods. It may be nil.
+	OutsideCalls func() []string
 }
 
 // Open inspects the workload of file, shows the plan, asks, and takes the workload over. The caller calls Close, unless Open fails.

@@ -133,7 +133,7 @@ func (s *copied) trials(tools instruments) (trials, Abilities) {
 	can.OwnCalls = &t.own.warning
 	if s.Next != nil && len(s.Next.Throwaways) > 0 {
 		t.outside = &outsideCalls{}
-		can.OutsideCalls = t.outside.warning
+		can.OutsideCalls = t.outside.warnings
 	}
 	if !isPatched(s.file) { // a patch may give it data
 		can.EmptyVolumes = s.workload.Claims()

@@ -45,17 +45,17 @@ type outsideCalls struct {
 	seen bool
 }
 
-// warning returns what the result has to say about these connections, or "" if there are known to be none.
-func (o *outsideCalls) warning() string {
+// warnings returns what the result has to say about these connections, or nil if there are known to be none.
+func (o *outsideCalls) warnings() []string {
 	switch {
 	case len(o.peers) > 0:
-		return "besides its throwaway Pods, the copy connected to " + strings.Join(o.peers, ", ") +
-			". What it did there is real; --with can bring such a dependency along"
+		return []string{"besides its throwaway Pods, the copy connected to " + strings.Join(o.peers, ", ") +
+			". What it did there is real; --with can bring such a dependency along"}
 	case !o.seen:
-		return "whether the copy connected to anything but its throwaway Pods is not known: " +
-			"only the sidecar of --metrics sidecar sees its connections"
+		return []string{"whether the copy connected to anything but its throwaway Pods is not known: " +
+			"only the sidecar of --metrics sidecar sees its connections"}
 	}
-	return ""
+	return nil
 }
 
 // checkThrowaways notes the copy's connections that leave the test. It returns an error if a throwaway Pod has not

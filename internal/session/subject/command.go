@@ -21,7 +21,12 @@ func (c Config) GivenFlags() (flags string) {
 // TuneCommand returns the command that searches after a check of s. The command names the same workload, and repeats
 // the flags that its scenario file does not hold.
 func (c Config) TuneCommand(s Subject, namespace string) string {
-	command := "plimsoll tune" + c.Release.Arguments()
+	return c.commandLine("tune", s, namespace)
+}
+
+// commandLine returns a command with this name for the workload of s, with the flags that the file of s does not hold.
+func (c Config) commandLine(name string, s Subject, namespace string) string {
+	command := "plimsoll " + name + c.Release.Arguments()
 	if c.Selector != "" {
 		command += " -l " + shell.Word(c.Selector) + " --entry"
 	}

@@ -19,7 +19,8 @@ import (
 // ReadRelease returns c with the version that c.Release names, so that c.Cluster describes and copies that version.
 // say gets the warnings about the manifests.
 func (c Config) ReadRelease(ctx context.Context, say func(string)) (Config, error) {
-	if !c.Release.Given() {
+	with := c.withOfFile()
+	if !c.Release.Given() && len(with) == 0 {
 		return c, nil
 	}
 	namespace, err := c.Cluster.Namespace()
@@ -29,7 +30,7 @@ func (c Config) ReadRelease(ctx context.Context, say func(string)) (Config, erro
 	ofFile := c.workloadOfFile()
 	request := release.Request{
 		Object: cmp.Or(c.Object, ofFile.Object), Namespace: cmp.Or(ofFile.Namespace, namespace), Piped: c.Piped,
-		FollowsManifests: ofFile.Namespace == "" && !c.Cluster.NamesNamespace(),
+		FollowsManifests: ofFile.Namespace == "" && !c.Cluster.NamesNamespace(), With: with,
 	}
 	if c.Release.Purpose != release.ForPipeline { // a pipeline is written without its cluster
 		request.Cluster = release.ClusterOf(ctx, c.Cluster.Connect)
@@ -38,11 +39,14 @@ func (c Config) ReadRelease(ctx context.Context, say func(string)) (Config, erro
 	if err != nil {
 		return c, err
 	}
-	for _, warning := range read.Warnings {
-		say("warning: " + warning)
-	}
 	if len(c.Release.Manifests) > 0 {
 		c.Object = read.Object
+	}
+	if len(with) == 0 && len(c.withOfFile()) > 0 { // only the workload's name has led to its scenario file
+		return c.ReadRelease(ctx, say)
+	}
+	for _, warning := range read.Warnings {
+		say("warning: " + warning)
 	}
 	if !c.Cluster.NamesNamespace() {
 		c.Cluster.InNamespace = read.Namespace
@@ -66,10 +70,10 @@ func (c Config) workloadOfFile() scenarios.Workload {
 // readRelease reads the version that is not deployed, if the user has named one.
 func (r *Reader) readRelease(ctx context.Context) (err error) {
 	switch {
-	case !r.Release.Given():
+	case !r.Release.Given() && len(r.withOfFile()) == 0:
 		return nil
 	case r.Cluster.Live:
-		return fault.BadInput(errors.New("a version that is not deployed is tested in a copy; leave out --live"))
+		return fault.BadInput(errors.New("manifests, --set-image and --with need a copy; leave out --live"))
 	case r.Selector != "" || r.URL != "" || r.Docker.Given():
 		return fault.BadInput(errOneWorkload)
 	}
@@ -77,7 +81,8 @@ func (r *Reader) readRelease(ctx context.Context) (err error) {
 	return err
 }
 
-var errOneWorkload = errors.New("manifests and --set-image are for one workload in a cluster, such as deploy/web")
+var errOneWorkload = errors.New(
+	"manifests, --set-image and --with are for one workload in a cluster, such as deploy/web")
 
 // besideManifests returns the path for a scenario file of this name. If the current folder is the folder of the
 // manifests, the file goes into a hidden folder, because "kubectl apply -f ." would stumble over it.

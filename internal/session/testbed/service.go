@@ -62,8 +62,9 @@ func testbedOf(c *cluster.Testbed) *Testbed {
 		Known: c.Configured, HasPast: c.Age() > policy.EnoughPast, Replies: c.Replies, EmptyVolumes: c.EmptyVolumes,
 		OwnCalls: c.OwnCalls, Version: trial.Release{Deployed: c.IsDeployed(), Replaced: c.ReplacedImages()},
 		Undeployed: !c.IsDeployed(), Close: sync.OnceValue(c.Close), sender: c.Runner(),
-		watchBusy: func() func(trial.Observation) *float64 { return c.Nodes.Busy },
+		watchBusy: func() func(trial.Observation) *float64 { return c.Nodes.Busy }, OutsideCalls: c.OutsideCalls,
 	}
+	b.Version.Throwaway, b.Version.Jobs = c.Brought()
 	if c.FollowAdvice != nil {
 		b.Follow = func(_ context.Context, limits trial.Settings, soak func(*Testbed) error) error {
 			c.FollowAdvice(c.Advise(limits))

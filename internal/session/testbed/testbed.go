@@ -57,8 +57,9 @@ type Testbed struct {
 	// Replies is nil unless a copy is tested. EmptyVolumes are those of the copy that are claims in the live Pods.
 	Replies      *cluster.Replies
 	EmptyVolumes []string
-	// OwnCalls is as in cluster.Abilities.
-	OwnCalls *string
+	// OwnCalls and OutsideCalls are as in cluster.Abilities.
+	OwnCalls     *string
+	OutsideCalls func() []string
 	// Members are the workloads of an application.
 	Members []*Testbed
 

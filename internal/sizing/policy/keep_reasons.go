@@ -178,16 +178,26 @@ func (d draft) freeCPULimit() int64 {
 	return d.goal.Steps.Down(trial.CPU, d.todaysBurstLimit())
 }
 
-// runOnlyRaises returns a reason not to lower today's request or limit if the user has passed --raise-only, and ""
-// otherwise.
-func (d draft) runOnlyRaises() string { return when(d.raisesOnly(), notLowered+"--raise-only") }
+// runOnlyRaises returns a reason not to lower today's request or limit if the user has passed --raise-only, or if the
+// test has had a throwaway database. Otherwise it returns "".
+func (d draft) runOnlyRaises() string {
+	if d.hasLittleData() {
+		return when(d.raisesOnly(), notLowered+"a throwaway database has little data")
+	}
+	return when(d.raisesOnly(), notLowered+"--raise-only")
+}
+
+// hasLittleData reports whether the test has brought its own dependencies, which began with empty volumes.
+func (c container) hasLittleData() bool {
+	return c.goal.Release != nil && len(c.goal.Release.Throwaway) > 0
+}
 
 // raisesOnly reports whether the run may only raise the values of this resource. A new service that sets neither a
 // request nor a limit still gets both.
 func (c container) raisesOnly() bool {
 	isUndeployed := c.goal.Release != nil && !c.goal.Release.Deployed
 	hasValues := c.goal.Before.Request(c.Limit) > 0 || c.goal.Before.Limit(c.Limit) > 0
-	return c.goal.Tuning.RaiseOnly && (hasValues || !isUndeployed)
+	return (c.goal.Tuning.RaiseOnly || c.hasLittleData()) && (hasValues || !isUndeployed)
 }
 
 // todaysValue returns what the container has today for the setting in d, whatever QoS class the result is to have.

@@ -46,6 +46,11 @@ func (c container) neededLimit() (limit Value, testAlone bool) {
 	c.WhyKept = ""
 	c.goal.Tuning.MemoryLimit = scenarios.LowestLimit
 	c.goal.Tuning.RaiseOnly = false
+	if c.hasLittleData() {
+		release := *c.goal.Release
+		release.Throwaway = nil
+		c.goal.Release = &release
+	}
 	c.goal.Minimums = nil
 	return c.withoutOwner().memoryLimit(), testAlone
 }
