@@ -3,6 +3,7 @@ package policy
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -323,5 +324,18 @@ func TestNoRequestIsBelowWhatTheOwnersAskFor(t *testing.T) {
 		if got.Request.Amount != 700*mi || got.Limit.Why() != "an annotation" || LeastSafe(g, f, 0).Least > 121*mi {
 			t.Errorf("from %v: %+v", request, got)
 		}
+	}
+}
+
+func TestAThrowawayDatabaseLowersNothing(t *testing.T) {
+	g := asking(scenarios.LowestLimit)
+	g.Release = &trial.Release{New: true, Throwaway: []string{"sts/db"}}
+	got := Size(g, uses100(nil))
+	if got.Request.Amount != 512*mi || got.Limit.Amount != 2048*mi || !strings.Contains(got.Limit.Why(), "throwaway") {
+		t.Errorf("got %+v", got)
+	}
+	g.Release.Throwaway = nil
+	if got := Size(g, uses100(nil)); got.Request.Amount >= 512*mi {
+		t.Errorf("the request stays without a throwaway database too: %+v", got)
 	}
 }

@@ -97,8 +97,8 @@ func deployGitea(t *testing.T) (needyService, site) {
 	return gitea, s
 }
 
-// visit gets a page of the live Gitea that reads the table of users, five times a second until stop is called.
-func (s site) visit(t *testing.T) (stop func() (visits, failed int)) {
+// visitGitea gets a page of the live Gitea that reads the table of users, five times a second until stop is called.
+func (s site) visitGitea(t *testing.T) (stop func() (visits, failed int)) {
 	t.Helper()
 	address := s.Kubectl(t, "-n", s.ns, "get", "service/gitea", "-o", "jsonpath={.spec.clusterIP}")
 	client := http.Client{Timeout: 10 * time.Second, Transport: &http.Transport{}}
@@ -138,7 +138,7 @@ func TestThrowawayTakesTheMigration(t *testing.T) {
 	gitea, s := deployGitea(t)
 	before := s.everything(t)
 	columns, _ := s.sharedDatabase(t)
-	stop := s.visit(t)
+	stop := s.visitGitea(t)
 	var releases sync.WaitGroup
 	for range 2 {
 		cmd, printed := s.inNewFolder(t).command(t, gitea.arguments(s, "check", "--set", dropColumn)...)
@@ -160,7 +160,7 @@ func TestThrowawayTakesTheMigration(t *testing.T) {
 	kube.Await(t, "the namespace as it was", func(context.Context) bool { return s.everything(t) == before })
 
 	// The same migration in a real deploy must show in all three figures, or they prove nothing.
-	stop = s.visit(t)
+	stop = s.visitGitea(t)
 	s.script(t, fmt.Sprintf("helm template gitea gitea -s templates/migrate.yaml --set '%s' | kubectl apply -n %s -f - && "+
 		"kubectl wait -n %[2]s --for=condition=Complete job/migrate --timeout=2m && sleep 2", dropColumn, s.ns))
 	_, failed = stop()

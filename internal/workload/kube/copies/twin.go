@@ -115,7 +115,9 @@ func writeLinks(e *objects.Edit, pod core.PodTemplateSpec, settings deployed.Pod
 		for n, c := range containers {
 			unset := slices.DeleteFunc(slices.Clone(variables), func(v core.EnvVar) bool {
 				isOwn := func(own core.EnvVar) bool { return own.Name == v.Name }
-				return slices.ContainsFunc(c.Env, isOwn) || settings.HasVariable(c.Name, v.Name)
+				// A name such as DB_PORT is as likely to be the user's, and a variable would win over envFrom.
+				mayBeOwn := strings.HasSuffix(v.Name, "_PORT") && settings.HasUnreadVariables(c.Name)
+				return slices.ContainsFunc(c.Env, isOwn) || settings.HasVariable(c.Name, v.Name) || mayBeOwn
 			})
 			containers[n].Env = append(unset, c.Env...) // first, as its own may refer to them
 			paths = append(paths, objects.Path{"spec", list, "[" + c.Name + "]", "env"})

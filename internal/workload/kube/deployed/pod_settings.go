@@ -86,6 +86,11 @@ func (p PodSettings) HasVariable(container, name string) bool {
 	return found
 }
 
+// HasUnreadVariables reports whether a container has a source in envFrom that was not read.
+func (p PodSettings) HasUnreadVariables(container string) bool {
+	return len(p.container(container).unreadEnv) > 0
+}
+
 // longRunning returns the settings of the containers that run as long as the Pod does.
 func (p PodSettings) longRunning() []containerSettings {
 	return lists.Map(kubernetes.LongRunning(p.PodSpec), func(c core.Container) containerSettings {
