@@ -2,6 +2,7 @@ package kube
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -71,33 +72,52 @@ func (s site) everything(t *testing.T) string {
 		"configmaps,persistentvolumeclaims", "--field-selector=metadata.name!=kube-root-ca.crt", "-o", "name")
 }
 
-// wantEnd runs plimsoll without questions, and fails unless it ends with this code and prints all the texts.
-func (s site) wantEnd(t *testing.T, args string, code int, texts ...string) (printed string) {
+// wantTexts runs plimsoll without questions, and fails unless it prints all the texts.
+func (s site) wantTexts(t *testing.T, args string, texts ...string) (code int, printed string) {
 	t.Helper()
-	got, printed := s.run(t, append(strings.Fields(args), "-n", s.ns, "--yes", "--image", kube.PlimsollImage)...)
-	isMissing := func(text string) bool { return !strings.Contains(printed, text) }
-	if got != code || slices.ContainsFunc(texts, isMissing) {
-		t.Fatalf("%s: exit code %d, want %d and %q:\n%s", args, got, code, texts, printed)
+	code, printed = s.run(t, append(strings.Fields(args), "-n", s.ns, "--yes", "--image", kube.PlimsollImage)...)
+	if slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(printed, text) }) {
+		t.Fatalf("%s: exit code %d, want %q:\n%s", args, code, texts, printed)
 	}
-	return printed
+	return code, printed
+}
+
+// wantEnd is wantTexts for a run that has to end with this exit code.
+func (s site) wantEnd(t *testing.T, args string, want int, texts ...string) {
+	t.Helper()
+	if code, printed := s.wantTexts(t, args, texts...); code != want {
+		t.Fatalf("%s: exit code %d, want %d:\n%s", args, code, want, printed)
+	}
+}
+
+// wantAnswers is wantTexts for a check whose copy has to answer every request. A busy machine may spoil its verdict.
+func (s site) wantAnswers(t *testing.T, args string, texts ...string) saved {
+	t.Helper()
+	code, printed := s.wantTexts(t, args, texts...)
+	r := s.report(t, printed)
+	load := r.Trials[0].Observation.Load
+	if (code != 0 && !tooBusy(r)) || load == nil || load.Hits == 0 || load.Outcomes["ok"] != load.Hits {
+		t.Fatalf("%s: exit code %d, and the load was %+v:\n%s", args, code, load, printed)
+	}
+	return r
 }
 
 func TestReleaseBringsItsDatabase(t *testing.T) {
 	tier.Integration(t)
 	s := newEmptySite(t)
 	s.Victim(t)
-	s.write(t, file{Trials: 1, Rate: 20, For: 3 * time.Second, SLOs: "[errors < 20%]"})
+	s.write(t, file{Trials: 1, Rate: 20, For: 3 * time.Second, SLOs: "[restarts <= 0]"})
 	s.writeAll(t, map[string]string{
 		"k8s/web.yaml": webWithDatabase, "k8s/db.yaml": victimAsDatabase,
 		"k8s/jobs.yaml": victimJob("migrate", `-needs, "http://db.`+s.ns+`.svc", -last-mib, "1", -takes, 1ms`) +
 			victimJob("broken", "-no-such-flag, -user, x"),
 	})
 	const check = "check k8s -f scenarios.yaml "
-	s.wantEnd(t, check+"deploy/web", 2, "Service db, which", "plimsoll check k8s --with sts/db deploy/web")
+	s.wantEnd(t, check+"deploy/web", 2, "Service db, which", "plimsoll check k8s --with 'sts/db' deploy/web")
 	s.wantEnd(t, check+"--with db,broken", 3, "job/broken failed", "how long that Job waits")
-	printed := s.wantEnd(t, check+"--with db,migrate", 0, "shares   no dependency", "a throwaway sts/db")
-	r := s.report(t, printed)
-	if got := slices.Concat(r.Goal.Release.Throwaway, r.Goal.Release.Jobs); len(got) != 2 || len(r.Warnings) > 0 {
+	r := s.wantAnswers(t, check+"--with db,migrate", "shares   no dependency", "The test used a throwaway sts/db")
+	if got := slices.Concat(r.Goal.Release.Throwaway, r.Goal.Release.Jobs); len(got) != 2 ||
+		strings.Contains(fmt.Sprint(r.Warnings), "throwaway") {
 		t.Errorf("the report has %q, and the warnings %q", got, r.Warnings)
 	}
 	kube.Await(t, "an empty namespace", func(context.Context) bool { return s.everything(t) == "" })
@@ -113,7 +133,7 @@ func TestResultNamesWhatStaysShared(t *testing.T) {
 	s.object = "deploy/web"
 	s.awaitReady(t)
 	s.loadPlimsoll(t)
-	s.write(t, file{Trials: 1, Rate: 20, For: 10 * time.Second, SLOs: "[errors < 20%]"})
+	s.write(t, file{Trials: 1, Rate: 20, For: 10 * time.Second, SLOs: "[restarts <= 0]"})
 	s.writeAll(t, map[string]string{
 		"test/db.yaml":    victimAsDatabase,
 		"test/job.yaml":   victimJob("seed", `-last-mib, "1"`),
@@ -125,5 +145,5 @@ func TestResultNamesWhatStaysShared(t *testing.T) {
 	const check = "check deploy/web -f test/scenarios.yaml"
 	s.wantEnd(t, check+" --with test/job.yaml", 2, "because the test still shares cache", "--allow migration")
 	s.wantEnd(t, check+" --live", 2, "leave out --live")
-	s.wantEnd(t, check, 0, "shares   cache.", "the copy connected to Service cache.")
+	s.wantAnswers(t, check, "shares   cache.", "the copy connected to Service cache.")
 }

@@ -37,7 +37,7 @@ func (k *Copy) failure(ctx context.Context, t *throwaway, pod *core.Pod, what st
 	}
 	lines = strings.Split(redact.New(secrets).Foreign(strings.Join(lines, "\n")), "\n")
 	for i, line := range lines {
-		lines[i] = printable.Line(line)
+		lines[i] = printable.Line(strings.ReplaceAll(strings.TrimSuffix(line, "\r"), "\t", "    "))
 	}
 	return errors.New(strings.Join(lines, "\n  "))
 }
