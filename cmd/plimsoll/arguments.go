@@ -16,8 +16,8 @@ func (a *app) takeArguments(c *cobra.Command, o *sessionOptions, config *session
 		line := arguments.Line{
 			Command: command, Arguments: args, AfterDash: len(afterDash(c)), Files: config.Docker.Files, Stdin: a.In,
 			Selects: f.Changed("selector") || f.Changed("all-namespaces"),
-			IsForOne: config.Release.Given() || f.Changed("with") ||
-				(o != nil && arguments.FlagForOneWorkload(f.Changed) != ""),
+			IsForOne: config.Release.Given() ||
+				(o != nil && (f.Changed("with") || arguments.FlagForOneWorkload(f.Changed) != "")),
 		}
 		if f.Changed("ci") {
 			line.Command = arguments.InitPipeline

@@ -102,7 +102,9 @@ left out, guessed or changed.`,
 				if config, err = config.ReadRelease(c.Context(), a.notice); err != nil {
 					return err
 				}
-				args = []string{config.Object}
+				if config.Object != "" { // --with alone leaves the workload among the arguments
+					args = []string{config.Object}
+				}
 			}
 			if err := checkHistory(config, !config.Docker.Given() && len(args) == 1 && c.ArgsLenAtDash() != 0 && !strings.Contains(args[0], "://") && host == "" && len(from.files) == 0); err != nil {
 				return err
