@@ -29,7 +29,8 @@ func takeDocker(c *cobra.Command, config *session.Config) {
 	f.Uint16Var(&flags.Port, "port", 0,
 		"with an image or a Compose file: the `port` inside the container (default: the only port that it declares)")
 	f.StringSliceVar(&config.Docker.With, "with", nil,
-		"bring these `dependencies` along: workloads and Jobs of the manifests, manifests for tests, or Compose services")
+		"bring these `dependencies` along: workloads and Jobs of the manifests, manifests for tests, "+
+			"or Compose services")
 	f.StringSliceVar(&config.Docker.Without, "without", nil, "with a Compose file: do not start these `services`")
 	f.StringSliceVar(&config.Docker.Empty, "empty", nil, "with a Compose file: mounted `folders` or external volumes that start empty, instead of as a copy")
 	if f.Lookup("file") == nil {

@@ -246,10 +246,12 @@ func copyPlan(
 	}
 	switch {
 	case plan.Hosts.SharesNothing():
-		b.line("shares", "no dependency: the settings name only Pods of this test. Plimsoll can't see a host in an image")
+		b.line("shares",
+			"no dependency: the settings name only Pods of this test. Plimsoll can't see a host in an image")
 		estimate.Dependencies = ""
 	case len(plan.Hosts.Redirects) > 0:
-		b.line("shares", "%s. What the requests do there is real", reports.Clean(strings.Join(plan.Hosts.Shared(), ", ")))
+		shared := reports.Clean(strings.Join(plan.Hosts.Shared(), ", "))
+		b.line("shares", "%s. What the requests do there is real", shared)
 		b.line("", alsoRun)
 	default:
 		b.line("shares", "the live databases, queues and mail server%s. What the requests do there is real", but)

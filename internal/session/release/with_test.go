@@ -84,7 +84,8 @@ func TestWithNeedsNoManifestsForAFile(t *testing.T) {
 		t.Fatalf("got %+v, %v", one, err)
 	}
 	if one.ID != again.ID || one.ID == more.ID || one.CopyName("web") == again.CopyName("web") {
-		t.Errorf("equal tests need one ID to resume, and two copies; got the IDs %s, %s and %s", one.ID, again.ID, more.ID)
+		t.Errorf("equal tests need one ID to resume, and two copies; got the IDs %s, %s and %s",
+			one.ID, again.ID, more.ID)
 	}
 	for with, want := range map[string]string{"sts/db": "add its manifests", "test/settings.yaml": "no workload"} {
 		if _, err := read(with); err == nil || !strings.Contains(err.Error(), want) {

@@ -15,12 +15,13 @@ import (
 
 func TestScenarioFileSaysWhatToBring(t *testing.T) {
 	runnable := func(version, kind, name string) string {
-		return fmt.Sprintf("---\n{apiVersion: %s, kind: %s, metadata: {name: %s}, spec: {selector: {matchLabels: {a: b}}, "+
+		return fmt.Sprintf("---\n{apiVersion: %s, kind: %s, metadata: {name: %s}, "+
+			"spec: {selector: {matchLabels: {a: b}}, "+
 			"template: {metadata: {labels: {a: b}}, spec: {containers: [{name: a, image: a}]}}}}\n", version, kind, name)
 	}
 	scenarioFile := func(with string) string {
-		return "version: 1\nworkload: {kind: kubernetes, object: deploy/web, port: 80, containers: [{name: a}], with: [" +
-			with + "]}\ntraffic: {hits: [{name: a, method: GET, path: /}]}\n" +
+		return "version: 1\nworkload: {kind: kubernetes, object: deploy/web, port: 80, containers: [{name: a}], " +
+			"with: [" + with + "]}\ntraffic: {hits: [{name: a, method: GET, path: /}]}\n" +
 			"scenarios: [{name: a, kind: soak, rate: 50/s, for: 5m}]\nslos: [p99 < 1s]\n"
 	}
 	t.Chdir(t.TempDir())
@@ -32,7 +33,8 @@ func TestScenarioFileSaysWhatToBring(t *testing.T) {
 		"test/scenarios.yaml": scenarioFile("db.yaml"),
 		"web.plimsoll.yaml":   scenarioFile("test/db.yaml"),
 	} {
-		if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o700), os.WriteFile(name, []byte(text), 0o600)); err != nil {
+		err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o700), os.WriteFile(name, []byte(text), 0o600))
+		if err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -126,7 +126,8 @@ func (s site) sharedDatabase(t *testing.T) (columns string, strangers int) {
 	const psql = `PGPASSWORD=$POSTGRES_PASSWORD /usr/lib/postgresql/*/bin/psql -h /tmp -U gitea -Atc "$0"`
 	columns = s.Kubectl(t, "-n", s.ns, "exec", "postgresql-0", "--", "sh", "-c", psql,
 		"SELECT table_name, column_name FROM information_schema.columns WHERE table_schema = 'public' ORDER BY 1, 2")
-	own := s.Kubectl(t, "-n", s.ns, "get", "pods", "-l", "app=gitea,!job-name", "-o", "jsonpath={.items[0].status.podIP}")
+	own := s.Kubectl(t, "-n", s.ns, "get", "pods", "-l", "app=gitea,!job-name",
+		"-o", "jsonpath={.items[0].status.podIP}")
 	log := s.Kubectl(t, "-n", s.ns, "logs", "postgresql-0")
 	return columns, len(regexp.MustCompile(`connection received: host=\d`).FindAllString(log, -1)) -
 		strings.Count(log, "connection received: host="+own+" ")
@@ -161,7 +162,8 @@ func TestThrowawayTakesTheMigration(t *testing.T) {
 
 	// The same migration in a real deploy must show in all three figures, or they prove nothing.
 	stop = s.visitGitea(t)
-	s.script(t, fmt.Sprintf("helm template gitea gitea -s templates/migrate.yaml --set '%s' | kubectl apply -n %s -f - && "+
+	s.script(t, fmt.Sprintf("helm template gitea gitea -s templates/migrate.yaml --set '%s' | "+
+		"kubectl apply -n %s -f - && "+
 		"kubectl wait -n %[2]s --for=condition=Complete job/migrate --timeout=2m && sleep 2", dropColumn, s.ns))
 	_, failed = stop()
 	if after, strangers = s.sharedDatabase(t); failed == 0 || strangers == 0 || after == columns {
@@ -216,7 +218,8 @@ func TestThrowawayAddsLittleTime(t *testing.T) {
 		s.write(t, file{Trials: 1, Containers: "[{name: gitea}]", Startup: time.Minute, SLOs: "[restarts <= 0]"})
 		began := time.Now()
 		code, printed := s.run(t, n.arguments(s, "check", append(more, "-f", "scenarios.yaml")...)...)
-		if r := s.report(t, printed); code > 1 || len(r.Trials) != 2 { // a repeated trial would count as the database's time
+		// A repeated trial would count as the database's time.
+		if r := s.report(t, printed); code > 1 || len(r.Trials) != 2 {
 			tier.SkipBusy(t, printed)
 		}
 		return time.Since(began), printed

@@ -45,14 +45,16 @@ spec:
     metadata: {labels: {app: db}}
     spec: {containers: [{name: db, image: ` + kube.VictimImage + `, args: [], ports: [{containerPort: 8080}]}]}
 ---
-{apiVersion: v1, kind: Service, metadata: {name: db}, spec: {selector: {app: db}, ports: [{port: 80, targetPort: 8080}]}}
+{apiVersion: v1, kind: Service, metadata: {name: db},
+  spec: {selector: {app: db}, ports: [{port: 80, targetPort: 8080}]}}
 ---
 {apiVersion: v1, kind: Service, metadata: {name: pods}, spec: {selector: {app: db}, clusterIP: None}}
 `
 
 // victimJob returns a Job that runs the victim once, with these arguments.
 func victimJob(name, args string) string {
-	return "---\n{apiVersion: batch/v1, kind: Job, metadata: {name: " + name + "}, spec: {backoffLimit: 0, template: {spec: " +
+	return "---\n{apiVersion: batch/v1, kind: Job, metadata: {name: " + name + "}, " +
+		"spec: {backoffLimit: 0, template: {spec: " +
 		"{restartPolicy: Never, containers: [{name: job, image: " + kube.VictimImage + ", args: [" + args + "]}]}}}}\n"
 }
 

@@ -234,7 +234,8 @@ func poll(ctx context.Context, look func() (done bool, err error)) error {
 // throwawayPod reads the Pod of a workload.
 func (k *Copy) throwawayPod(ctx context.Context, t *throwaway) (pod *core.Pod, err error) {
 	err = kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
-		pod, err = k.Client().Typed.CoreV1().Pods(k.Target().Namespace).Get(ctx, t.manifest.GetName(), meta.GetOptions{})
+		pods := k.Client().Typed.CoreV1().Pods(k.Target().Namespace)
+		pod, err = pods.Get(ctx, t.manifest.GetName(), meta.GetOptions{})
 		return err
 	})
 	if apierrors.IsNotFound(err) || (err == nil && pod.DeletionTimestamp != nil) {
@@ -245,7 +246,8 @@ func (k *Copy) throwawayPod(ctx context.Context, t *throwaway) (pod *core.Pod, e
 
 func (k *Copy) readJob(ctx context.Context, t *throwaway) (job *batch.Job, err error) {
 	err = kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
-		job, err = k.Client().Typed.BatchV1().Jobs(k.Target().Namespace).Get(ctx, t.manifest.GetName(), meta.GetOptions{})
+		jobs := k.Client().Typed.BatchV1().Jobs(k.Target().Namespace)
+		job, err = jobs.Get(ctx, t.manifest.GetName(), meta.GetOptions{})
 		return err
 	})
 	return job, err

@@ -178,7 +178,8 @@ func TestThrowawayDatabaseHasThePasswordOfTheManifests(t *testing.T) {
 		})
 		return fmt.Sprint(deployed.DataOf(k.temporary[at]))
 	}
-	if got := dataOf(k.manifest); got != "map[API_TOKEN:live INSIDE:x=generated SAME:generated URL:postgres://a:b@db/c]" {
+	const want = "map[API_TOKEN:live INSIDE:x=generated SAME:generated URL:postgres://a:b@db/c]"
+	if got := dataOf(k.manifest); got != want {
 		t.Errorf("the copy gets %s", got)
 	}
 	if got := dataOf(k.throwaways[0].manifest); got != "map[PASSWORD:generated ROOT_PASSWORD:live]" {

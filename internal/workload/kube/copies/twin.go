@@ -88,7 +88,7 @@ func (k *Copy) link(ctx context.Context, twins []*twin, index int) error {
 		return fmt.Errorf("give %s the addresses of the other copies (hostAliases): %w", k.Target(), err)
 	}
 	k.manifest = objects.Of(linked.Object)
-	k.isCalled = k.isCalled || slices.ContainsFunc(twins, func(t *twin) bool { return slices.Contains(t.Selects, index) })
+	k.isCalled = true
 	return nil
 }
 
