@@ -33,7 +33,7 @@ type needyService struct {
 // To add a service, put its manifests into testdata/with and add a row. Its images are localhost/app-NAME:test.
 var needyServices = []needyService{
 	{"gitea", "gitea postgresql redis", "--with postgresql,redis,migrate --path /explore/users --rate 10/s"},
-	{"wordpress", "wordpress mariadb", "--with mariadb,wordpress-posts.yaml --path /wp-json/wp/v2/posts --rate 5/s"},
+	{"wordpress", "wordpress mariadb", "--with mariadb,wordpress-posts.yaml --path /wp-json/wp/v2/users --rate 5/s"},
 }
 
 // prepare returns an empty namespace, and a folder that has the manifests of the service.
