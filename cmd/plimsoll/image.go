@@ -25,13 +25,14 @@ func (a *app) imageCommand() *cobra.Command {
 		Short: "Build the image for Plimsoll's own Pods, such as the load generator",
 		Long: `Packs this program as a container image, without a container engine, and prints the name of the image.
 Later runs of this version use it without a flag. You need it if you built plimsoll yourself, or if your cluster
-pulls only from your own registry.
+pulls only from your own registry. On kind, a run loads the image by itself.
 
-On macOS and Windows, or for another --arch, it downloads this release for Linux, or builds it with Go.
-It pushes with the credentials of "docker login".`,
+On macOS and Windows, or for another architecture, it downloads this release for Linux, or builds it with Go.
+It pushes for amd64 and arm64, with the credentials of "docker login". If it can get the program only for this
+machine's architecture, it pushes that one and warns.`,
 		Example: `  plimsoll image --push registry.example.com/tools/plimsoll
-  plimsoll image -o plimsoll.tar && kind load image-archive plimsoll.tar
-  plimsoll image --push registry.example.com/tools/plimsoll --arch amd64,arm64`,
+  plimsoll image --push registry.example.com/tools/plimsoll --arch amd64
+  plimsoll image -o plimsoll.tar`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return a.makeImage(c.Context(), o) },
 	}
@@ -39,7 +40,8 @@ It pushes with the credentials of "docker login".`,
 	f.StringVar(&o.Push, "push", "", "push the image to `REGISTRY/NAME`; the tag is the version, unless you add one")
 	f.StringVarP(&o.Archive, "output", "o", "", "write the image to this `file`, for \"kind load image-archive\" or \"docker load\"")
 	f.StringArrayVar(&o.Binaries, "binary", nil, "`file` to put into the image: a static Linux build of plimsoll. With --push, repeat the flag for each architecture")
-	f.StringSliceVar(&o.Architectures, "arch", nil, "`architectures` of the nodes: amd64 or arm64; --push accepts both together (default: this machine's architecture)")
+	f.StringSliceVar(&o.Architectures, "arch", nil, "`architectures` of the nodes: amd64 or arm64; "+
+		"--push accepts both together (default: both with --push, and this machine's with -o)")
 	c.MarkFlagsMutuallyExclusive("arch", "binary")
 	return c
 }
@@ -80,12 +82,15 @@ func (a *app) pack(ctx context.Context, o imageOptions) (image.Own, error) {
 		return image.Own{}, usage(fmt.Errorf("--arch: %q given; allowed: amd64 or arm64, and with --push both", strings.Join(o.Architectures, ",")))
 	case len(o.Architectures) > 0:
 		return image.PackFor(ctx, version(), a.notice, o.Architectures...)
-	case len(o.Binaries) == 0:
+	case len(o.Binaries) == 0 && o.Push == "":
 		return image.PackFor(ctx, version(), a.notice, runtime.GOARCH)
 	}
 	running, err := image.Running(version())
 	if err != nil {
 		return image.Own{}, err
+	}
+	if len(o.Binaries) == 0 {
+		return image.PackForAll(ctx, running, a.notice)
 	}
 	own, err := image.PackOwn(running, o.Binaries...)
 	return own, usage(err)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -97,7 +98,8 @@ func newShop(t *testing.T, r *reader, manifests string) *shop {
 	// The node has the images already, so the pipeline's build has nothing to push.
 	must(t, os.WriteFile(filepath.Join(r.dir, "Makefile"), []byte("push:\n"), 0o644))
 	r.mustType(t, "git init -qb main && git add . && git commit -qm web", s.env, 0)
-	r.mustType(t, "plimsoll image --push "+serveRegistry(t, s.cluster)+"/plimsoll", s.env, 0)
+	// The program for the other architecture would take minutes to compile.
+	r.mustType(t, "plimsoll image --arch "+runtime.GOARCH+" --push "+serveRegistry(t, s.cluster)+"/plimsoll", s.env, 0)
 	return s
 }
 

@@ -28,6 +28,10 @@ func PackFor(ctx context.Context, version string, say func(string), architecture
 	if err != nil {
 		return Own{}, err
 	}
+	return packFor(ctx, running, say, architectures...)
+}
+
+func packFor(ctx context.Context, running Program, say func(string), architectures ...string) (Own, error) {
 	scratch, err := os.MkdirTemp("", "plimsoll-")
 	if err != nil {
 		return Own{}, err
@@ -37,7 +41,7 @@ func PackFor(ctx context.Context, version string, say func(string), architecture
 	for _, arch := range architectures {
 		path, err := forLinux(ctx, running, arch, scratch, say)
 		if err != nil {
-			return Own{}, fmt.Errorf("get plimsoll %s for linux/%s: %w", version, arch, err)
+			return Own{}, fmt.Errorf("get plimsoll %s for linux/%s: %w", running.Version, arch, err)
 		}
 		paths = append(paths, path)
 	}
@@ -46,6 +50,22 @@ func PackFor(ctx context.Context, version string, say func(string), architecture
 		return Own{}, fmt.Errorf("the source of plimsoll is now at %s, and this program was built at %s: build it again", own.Other, running.Build.Main.Version)
 	}
 	own.Other = ""
+	return own, err
+}
+
+// PackForAll packs the running version of plimsoll for amd64 and arm64. If only the program for this machine's architecture
+// can be had, PackForAll warns and packs that one, because most clusters need no other.
+func PackForAll(ctx context.Context, running Program, say func(string)) (Own, error) {
+	all, failure := packFor(ctx, running, say, "amd64", "arm64")
+	if failure == nil || ctx.Err() != nil {
+		return all, failure
+	}
+	own, err := packFor(ctx, running, say, running.Arch)
+	if err == nil {
+		say(fmt.Sprintf("warning: the image will run only on %s nodes: %v\n"+
+			"  If you have no other nodes, add --arch %[1]s. Otherwise give both programs with --binary.",
+			running.Arch, failure))
+	}
 	return own, err
 }
 

@@ -48,6 +48,42 @@ func TestDownloadOnAMac(t *testing.T) {
 	}
 }
 
+func TestAPushIsForBothArchitecturesIfBothCanBeHad(t *testing.T) {
+	running := build(t, mainPackage, "GOARCH=amd64")
+	running.Version = "v1.2.3"
+	other := build(t, mainPackage, "GOARCH=arm64")
+	archive, err := exec.Command("sh", "-c", `cd "$0" && mv kubectl-plimsoll plimsoll && tar -czf - plimsoll`,
+		filepath.Dir(other.Path)).Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	release := http.NewServeMux()
+	server := httptest.NewServer(release)
+	defer server.Close()
+	t.Setenv("PLIMSOLL_RELEASES", server.URL)
+	for _, name := range []string{"HOME", "XDG_CACHE_HOME", "PATH"} {
+		t.Setenv(name, t.TempDir())
+	}
+	wantImageFor := func(architectures string, wantWarning bool) {
+		t.Helper()
+		var said string
+		own, err := PackForAll(t.Context(), running, func(text string) { said += text })
+		warned := strings.Contains(said, "only on amd64 nodes")
+		if err != nil || strings.Join(own.Architectures, ",") != architectures || warned != wantWarning {
+			t.Errorf("got %q, %v and the notices %q, want %s", own.Architectures, err, said, architectures)
+		}
+	}
+	wantImageFor("amd64", true)
+
+	release.HandleFunc("/v1.2.3/checksums.txt", func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprintf(w, "%x  plimsoll_linux_arm64.tar.gz\n", sha256.Sum256(archive))
+	})
+	release.HandleFunc("/v1.2.3/plimsoll_linux_arm64.tar.gz", func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = w.Write(archive)
+	})
+	wantImageFor("amd64,arm64", false)
+}
+
 func TestCheckoutAbove(t *testing.T) {
 	here, _ := os.Getwd()
 	if _, err := os.Stat(filepath.Join(checkoutAbove(here), "cmd", "plimsoll")); err != nil {
