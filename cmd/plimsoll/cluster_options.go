@@ -18,7 +18,8 @@ import (
 )
 
 const (
-	imageHelp       = "kubernetes: `image` for Plimsoll's own Pods, of the same version as this program (default: the image that \"plimsoll image\" made, or the release image)"
+	imageHelp = "kubernetes: `image` for Plimsoll's own Pods, of the same version as this program " +
+		"(default: on kind, one that Plimsoll loads; else the image that \"plimsoll image\" made, or the release image)"
 	podTemplateHelp = "kubernetes: `file` with a Pod manifest that adds pull secrets, tolerations, labels or resources to Plimsoll's own Pods"
 )
 

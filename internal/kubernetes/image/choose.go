@@ -47,7 +47,7 @@ func Choose(given, version string) Choice {
 
 const howToMake = `  Make the image once, and later runs use it:
     plimsoll image --push REGISTRY/NAME    to a registry that the cluster pulls from
-    plimsoll image -o plimsoll.tar         for "kind load image-archive plimsoll.tar"
+    plimsoll image -o plimsoll.tar         to a file that you load into the nodes
   Or name one that you have: --image REGISTRY/NAME:TAG`
 
 // Advice says what to do if the cluster can't pull or run the image with this name.

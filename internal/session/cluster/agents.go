@@ -12,7 +12,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
-	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
@@ -67,15 +66,4 @@ func (i inspection) removeEarlier(ctx context.Context) {
 	if err := i.removeAgents(ctx, i.client, i.workload.Target(), i.workload.Run(), i.Tell.Notice); err != nil {
 		i.Tell.Notice(err.Error()) // they end by their deadline
 	}
-}
-
-// image is that of the Pods that load, read and guard.
-func (r Request) image() string { return image.Choose(r.Image, r.Version).Name }
-
-// checkImage fails if the run makes such Pods, and their image can't exist.
-func (r Request) checkImage(makesPods bool) error {
-	if err := image.Choose(r.Image, r.Version).Missing; err != nil && makesPods && !r.DryRun {
-		return fmt.Errorf("nothing was changed: %w", err)
-	}
-	return nil
 }

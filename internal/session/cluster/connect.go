@@ -12,6 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -97,6 +98,10 @@ type connection struct {
 	namespace string
 	// template changes the Pods that the run makes.
 	template agent.PodTemplate
+	// kind is nil unless the run can load its image into a cluster of kind, and the user has named no image.
+	kind *image.Kind
+	// whyNotKind is set if the cluster looks like one of kind, and kind has not confirmed that.
+	whyNotKind error
 }
 
 // connect completes file with the namespace.
@@ -119,5 +124,8 @@ func (r Request) connect(ctx context.Context, file *scenarios.File) (c connectio
 	}
 	c.namespace = cmp.Or(file.Workload.Namespace, c.client.Namespace)
 	file.Workload.Namespace = c.namespace
+	if r.Image == "" {
+		c.kind, c.whyNotKind = image.FindKind(ctx, c.client.Context.Name, c.client.Config, r.Version)
+	}
 	return c, nil
 }

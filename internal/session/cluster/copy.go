@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
-	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
 	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
@@ -34,7 +33,7 @@ func newCopy(c connection, file scenarios.File) (subject, error) {
 func (s *copied) traits() traits {
 	t := traits{fillsHeaps: true, ownNodes: true, replicas: s.Trials.Replicas, rehearsed: s.file.Traffic,
 		unrehearsed: s.ignoresLivePods()}
-	if image.Choose(s.Image, s.Version).Missing != nil && s.Prometheus.URL != "" { // which may need no image at all
+	if s.ownImage().Missing != nil && s.Prometheus.URL != "" { // which may need no image at all
 		t.noSidecar = `it needs plimsoll's image, which "plimsoll image" makes`
 	}
 	if t.rehearsed.Hits, t.waiting = s.harmless(); s.OnlyCopy {

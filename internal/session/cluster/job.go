@@ -142,7 +142,11 @@ func (j *Job) confirm(ctx context.Context, c connection) error {
 	for _, text := range j.Warnings {
 		b.line("WARNING", "%s", text)
 	}
-	return c.agreeToJob(ctx, b)
+	c.planImage(b)
+	if err := c.agreeToJob(ctx, b); err != nil {
+		return err
+	}
+	return c.loadImage(ctx)
 }
 
 // ConfirmCommand is for a local command that ends: it gets the plan and the question of a Job.

@@ -54,6 +54,9 @@ func (i inspection) agree(ctx context.Context, text *planLines) error {
 	if i.execs() {
 		text.line("runs", runsCat)
 	}
+	if i.makesPods() {
+		i.planImage(text)
+	}
 	text.line("cluster", "%s", reports.Clean(i.Name()))
 	if i.DryRun { // which is for those who want to know all
 		i.Tell.Notice(text.short.String() + text.details.String())
@@ -65,10 +68,15 @@ func (i inspection) agree(ctx context.Context, text *planLines) error {
 	switch {
 	case i.DryRun:
 		return ErrDryRun
-	case i.Again:
+	case !i.Again:
+		if err := i.Confirm(ctx); err != nil {
+			return err
+		}
+	}
+	if !i.makesPods() {
 		return nil
 	}
-	return i.Confirm(ctx)
+	return i.loadImage(ctx)
 }
 
 // planLines are a word each, and what it is about. The user has to read the short ones before agreeing.

@@ -26,8 +26,12 @@ func Preview(ctx context.Context, request Request, file scenarios.File) ([]strin
 	text := found.subject.planText(plan, estimate, found.missing)
 	text.repeats(found.workload.File())
 	text.pileUp(found.workload.File())
+	if found.makesPods() {
+		found.planImage(text)
+	}
 	var lines []string
-	for _, word := range []string{"sends", "repeats", "pile-up", "expects", "patches", "takes", "missing", "WARNING"} {
+	words := []string{"sends", "repeats", "pile-up", "expects", "patches", "loads", "takes", "missing", "WARNING"}
+	for _, word := range words {
 		lines = append(lines, text.byWord[word]...)
 	}
 	if estimate.Dependencies != "" {
