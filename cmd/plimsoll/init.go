@@ -24,6 +24,7 @@ import (
 
 func (a *app) initCommand() *cobra.Command {
 	var out, host, installFrom, worker string
+	var inKind bool
 	var from recordedOptions
 	kubectl := kubernetes.Flags()
 	var job, weekly bool
@@ -47,6 +48,7 @@ With --ci it writes a pipeline that load-tests each pull request, and comments o
 With MANIFESTS or deploy/NAME, the pipeline tests the release in a cluster, and shows
 the diff to commit if the release does not fit its values. Without them, it tests the
 local service of scenarios.yaml. After -- comes the command that builds the service.
+With --kind, the pipeline starts its own cluster on the runner, and also tests forks.
 The pipeline downloads this release of Plimsoll. If you built
 Plimsoll yourself, the pipeline builds the same commit from --install-from.
 With --weekly too, the pipeline is for the repository of your manifests: each week it
@@ -65,6 +67,7 @@ left out, guessed or changed.`,
   plimsoll init --from access.log http://127.0.0.1:8080 -o recorded.yaml
   plimsoll init k8s/ --from openapi.yaml -o web.plimsoll.yaml
   plimsoll init --ci github k8s/ --set-image app=registry.example.com/web -o .github/workflows/limits.yml -- make push
+  plimsoll init --ci github --kind k8s/ --set-image app=web -o .github/workflows/limits.yml
   plimsoll init --ci github --weekly -o .github/workflows/sizes.yml
   plimsoll init --ci github --install-from tools/plimsoll.tar.gz -o .github/workflows/limits.yml -- make build`,
 		Args: func(c *cobra.Command, args []string) error {
@@ -79,6 +82,9 @@ left out, guessed or changed.`,
 			}
 			if len(config.Cluster.Allow) > 0 && (host == "" || weekly) {
 				return usage(errAllowNeedsClusterStage)
+			}
+			if inKind && (host == "" || weekly) {
+				return usage(errKindNeedsClusterStage)
 			}
 			if weekly {
 				text, err := a.initWeekly(host, installFrom, config, args)
@@ -113,7 +119,8 @@ left out, guessed or changed.`,
 				return a.initWorker(c.Context(), config, worker, c.ArgsLenAtDash() == 0, args, out)
 			}
 			if host != "" {
-				text, err := a.initAnyStage(c.Context(), host, installFrom, config, args, afterDash(c))
+				stage := stageOptions{Host: host, InstallFrom: installFrom, Kind: inKind}
+				text, err := a.initAnyStage(c.Context(), stage, config, args, afterDash(c))
 				if err != nil {
 					return err
 				}
@@ -142,6 +149,8 @@ left out, guessed or changed.`,
 	c.Flags().StringVar(&config.Cluster.Image, "image", "", "with --ci for a cluster: Plimsoll's own `image`")
 	c.Flags().StringSliceVar(&config.Cluster.Allow, "allow", nil,
 		"with --ci for a cluster: `risks` that the pipeline accepts besides migration, such as host=NAME")
+	c.Flags().BoolVar(&inKind, "kind", false,
+		"with --ci and manifests: test in a kind cluster on the runner, which needs no secret and no registry")
 	c.Flags().BoolVar(&weekly, "weekly", false,
 		"with --ci: write the pipeline that verifies, scans and opens a pull request every week")
 	c.Flags().BoolVar(&job, "job", false, "treat COMMAND as a batch job, which runs to completion and gets no requests")

@@ -19,22 +19,41 @@ import (
 var errAllowNeedsClusterStage = errors.New("--allow is for a pipeline that tests in a cluster; " +
 	"give --ci and the manifests, or leave it out")
 
+var errKindNeedsClusterStage = errors.New("--kind is for a pipeline that tests manifests; " +
+	"give --ci and the manifests, without --weekly")
+
+// stageOptions are the flags of init that only a pipeline has.
+type stageOptions struct {
+	// Host is the value of --ci, and is empty if init writes a scenario file.
+	Host        string
+	InstallFrom string
+	// Kind starts a kind cluster on the runner.
+	Kind bool
+}
+
 // initAnyStage returns the pipeline for a cluster if the arguments name manifests or a workload, and else the one for a
 // local service. build are the last arguments, which follow "--".
-func (a *app) initAnyStage(ctx context.Context, host, from string, c session.Config, args, build []string,
+func (a *app) initAnyStage(ctx context.Context, o stageOptions, c session.Config, args, build []string,
 ) ([]byte, error) {
 	if !c.Release.Given() && c.Object == "" {
 		if len(c.Cluster.Allow) > 0 {
 			return nil, usage(errAllowNeedsClusterStage)
 		}
-		return a.initStage(host, from, args)
+		if o.Kind {
+			return nil, usage(errKindNeedsClusterStage)
+		}
+		return a.initStage(o.Host, o.InstallFrom, args)
 	}
-	r, err := a.releaseOfStage(ctx, c)
+	if o.Kind && *c.Cluster.Kubectl.Context != "" {
+		return nil, usage(errors.New("with --kind the pipeline starts a cluster of its own; leave out --context"))
+	}
+	r, err := a.releaseOfStage(ctx, c, o.Kind)
 	if err != nil {
 		return nil, err
 	}
 	r.Build = shellLine(build)
-	text, err := a.initPipeline(host, from, func(i ci.Install) ([]byte, bool) { return ci.ClusterStage(host, i, r) })
+	write := func(i ci.Install) ([]byte, bool) { return ci.ClusterStage(o.Host, i, r) }
+	text, err := a.initPipeline(o.Host, o.InstallFrom, write)
 	if err == nil {
 		a.sayWhatStageLacks(r)
 	}
@@ -42,7 +61,7 @@ func (a *app) initAnyStage(ctx context.Context, host, from string, c session.Con
 }
 
 // releaseOfStage returns what the pipeline tests. Without manifests, the pipeline finds them in the whole repository.
-func (a *app) releaseOfStage(ctx context.Context, c session.Config) (ci.Release, error) {
+func (a *app) releaseOfStage(ctx context.Context, c session.Config, inKind bool) (ci.Release, error) {
 	r := ci.Release{Manifests: ".", Arguments: c.Release.Manifests, Object: c.Object}
 	if slices.ContainsFunc(c.Release.Manifests, input.IsPipe) {
 		return r, usage(errors.New("a pipeline can't read manifests from standard input or from a pipe; " +
@@ -51,7 +70,8 @@ func (a *app) releaseOfStage(ctx context.Context, c session.Config) (ci.Release,
 	if len(c.Release.Images) > 1 {
 		return r, usage(errors.New("--ci takes one --set-image; add the others to the file yourself"))
 	}
-	if own := image.Choose(c.Cluster.Image, version()); own.Missing == nil {
+	r.OwnImage = c.Cluster.Image
+	if own := image.Choose(c.Cluster.Image, version()); own.Missing == nil && !inKind {
 		r.OwnImage = own.Name
 	}
 	for _, flag := range c.Release.Images {
@@ -78,7 +98,16 @@ func (a *app) releaseOfStage(ctx context.Context, c session.Config) (ci.Release,
 	r.Manifests = c.Next.Source
 	r.File = c.ScenarioFile()
 	r.Flags = flagsOfStage(c) // only the rendered chart shows all secret values of --set
-	return r, nil
+	if !inKind {
+		return r, nil
+	}
+	if r.KindNamespace, err = c.NamespaceOfTest(); err != nil {
+		return r, err
+	}
+	if *c.Cluster.Kubectl.Namespace == "" { // the pipeline creates only this namespace
+		r.Flags += shell.Flag("-n", r.KindNamespace)
+	}
+	return r, usage(r.Check())
 }
 
 // flagsOfStage returns the flags of the chart and of the cluster, which the pipeline repeats.
@@ -96,6 +125,10 @@ func (a *app) sayWhatStageLacks(r ci.Release) {
 		a.notice(fmt.Sprintf("The pipeline needs the traffic in %s. This writes that file, which you then commit:\n"+
 			"  plimsoll check %s%s --path / --rate 20/s", r.File, r.Words(), r.Flags))
 	}
+	if r.KindNamespace != "" {
+		a.sayWhatKindLacks(r)
+		return
+	}
 	if r.Image == "" {
 		a.notice("The pipeline tests the image that the manifests name. If each pull request builds one, " +
 			"add --set-image CONTAINER=REGISTRY/NAME, and after -- the command that pushes $IMAGE.")
@@ -103,4 +136,16 @@ func (a *app) sayWhatStageLacks(r ci.Release) {
 	if r.OwnImage == "" {
 		a.notice("Set PLIMSOLL_IMAGE in the pipeline to Plimsoll's own image, which \"plimsoll image --push\" makes.")
 	}
+}
+
+// sayWhatKindLacks tells the user how a kind cluster on the runner differs from the user's own cluster.
+func (a *app) sayWhatKindLacks(r ci.Release) {
+	if r.Image == "" {
+		a.notice("The pipeline tests the image that the manifests name, which has to be public. " +
+			"To build the image of each pull request, add --set-image CONTAINER=NAME.")
+	}
+	if !r.BringsDependencies {
+		a.notice("The cluster on the runner is empty. If the service needs a database, bring one with --with.")
+	}
+	a.notice("The CPU figures of a runner do not transfer to your nodes, so find CPU values in your own cluster.")
 }

@@ -49,11 +49,36 @@ func TestInitWritesTheStageForACluster(t *testing.T) {
 	}
 }
 
+func TestTheStageWithKindNeedsNoSecret(t *testing.T) {
+	inServiceFolder(t)
+	t.Setenv("KUBECONFIG", saveFile(t, "kubeconfig", `{apiVersion: v1, kind: Config, current-context: own,
+  contexts: [{name: own, context: {cluster: own, namespace: shop}}],
+  clusters: [{name: own, cluster: {server: "http://127.0.0.1:1"}}]}`))
+	for _, host := range []string{"github", "gitlab"} {
+		got := plimsoll(t, nil, "init", "--ci", host, "--kind", "api.yaml", "--set-image", "app=api")
+		var pipeline map[string]any
+		if err := yaml.Unmarshal([]byte(got.Out), &pipeline); got.Code != 0 || err != nil {
+			t.Fatalf("%s: %v, %+v", host, err, got)
+		}
+		text := strings.ReplaceAll(got.Out, "'", "")
+		for _, part := range []string{"kind create cluster", "docker build", "namespace=shop", "api.yaml -n shop\n"} {
+			if !strings.Contains(text, part) {
+				t.Errorf("%s: the pipeline lacks %q", host, part)
+			}
+		}
+		if strings.Contains(text, "secrets.") || strings.Contains(got.Err, "PLIMSOLL_IMAGE") {
+			t.Errorf("%s: the pipeline asks for a secret or for an image: %+v", host, got)
+		}
+	}
+}
+
 func TestInitRefusesAStageThatCannotWork(t *testing.T) {
 	inServiceFolder(t)
 	for want, args := range map[string][]string{
 		"there is no deploy/web, only deploy/api": {"deploy/web"},
 		"write the build command after --":        {"api.yaml", "make"},
+		"--kind is for a pipeline that tests":     {"--kind"},
+		"leave out --context":                     {"--kind", "api.yaml", "--context", "own"},
 	} {
 		got := plimsoll(t, nil, append([]string{"init", "--ci", "github"}, args...)...)
 		if got.Code != 2 || !strings.Contains(got.Err, want) {

@@ -20,6 +20,17 @@ var (
 	clusterGitLab string
 	//go:embed cluster.sh
 	clusterScript string
+	//go:embed allow_migration.sh
+	allowMigration string
+
+	//go:embed kind_github.yml
+	kindGitHub string
+	//go:embed kind_gitlab.yml
+	kindGitLab string
+	//go:embed install_kind.sh
+	installKind string
+	//go:embed kind.sh
+	startKind string
 )
 
 // Release is what the stage for a cluster tests in each pull request.
@@ -38,6 +49,12 @@ type Release struct {
 	Build string
 	// OwnImage is Plimsoll's image; it may be empty.
 	OwnImage string
+	// BringsDependencies is true if the test brings its own database. The pipeline then accepts no migration, so a run
+	// stops if it would still share a database.
+	BringsDependencies bool
+	// KindNamespace is empty for a pipeline that uses the user's cluster. Otherwise the pipeline starts kind on the
+	// runner, and creates this namespace for the test.
+	KindNamespace string
 }
 
 // Words returns the arguments of check and tune that name the manifests and the workload, quoted for a shell.
@@ -54,7 +71,7 @@ func (r Release) Words() string {
 
 // Check refuses line breaks, and text that GitHub would take for an expression.
 func (r Release) Check() error {
-	written := r.Words() + r.Flags + r.File + r.Container
+	written := r.Words() + r.Flags + r.File + r.Container + r.KindNamespace
 	if strings.Contains(written, "${{") || strings.ContainsAny(written, "\r\n") {
 		return errors.New("a pipeline can't hold a line break or ${{ in its arguments; edit the file yourself")
 	}
@@ -63,7 +80,14 @@ func (r Release) Check() error {
 
 // ClusterStage returns the pipeline that tests each pull request in a cluster. ok is false if host is none of Stages.
 func ClusterStage(host string, install Install, r Release) (text []byte, ok bool) {
-	template, ok := map[string]string{"github": clusterGitHub, "gitlab": clusterGitLab}[host]
+	templates := map[string]string{"github": clusterGitHub, "gitlab": clusterGitLab}
+	if r.KindNamespace != "" {
+		templates = map[string]string{"github": kindGitHub, "gitlab": kindGitLab}
+		if r.Build == "" && r.Image != "" && !hasTag(r.Image) { // no registry has an image of this commit
+			r.Build = `docker build --tag "$IMAGE" .`
+		}
+	}
+	template, ok := templates[host]
 	commit := "${{ github.sha }}"
 	if host == "gitlab" {
 		commit = "$CI_COMMIT_SHA"
@@ -73,9 +97,7 @@ func ClusterStage(host string, install Install, r Release) (text []byte, ok bool
 		r.Image += ":" + commit
 	}
 	script, variables, image := install.steps()
-	test := fmt.Sprintf("manifests=%s\ntraffic=%s\nset -- %s%s\n%s",
-		shell.Word(r.Manifests), shell.Word(r.File), r.Words(), r.Flags, clusterScript)
-	template = withLines(template, map[string]string{"VARIABLES": variables, "INSTALL": script, "TEST": test})
+	template = withLines(template, map[string]string{"VARIABLES": variables, "INSTALL": script, "TEST": r.script()})
 	return []byte(strings.NewReplacer(
 		"@BUILD@", strconv.Quote(cmp.Or(r.Build, "true")),
 		"@CONTAINER@", strconv.Quote(r.Container),
@@ -84,6 +106,21 @@ func ClusterStage(host string, install Install, r Release) (text []byte, ok bool
 		"@FILE@", r.File,
 		"@IMAGE@", image,
 	).Replace(template)), ok
+}
+
+// script returns the shell commands that test the release.
+func (r Release) script() string {
+	var script strings.Builder
+	if r.KindNamespace != "" {
+		fmt.Fprintf(&script, "namespace=%s\n%s%s", shell.Word(r.KindNamespace), installKind, startKind)
+	}
+	fmt.Fprintf(&script, "manifests=%s\ntraffic=%s\n", shell.Word(r.Manifests), shell.Word(r.File))
+	fmt.Fprintf(&script, "set -- %s%s\n", r.Words(), r.Flags)
+	if !r.BringsDependencies {
+		script.WriteString(allowMigration)
+	}
+	script.WriteString(clusterScript)
+	return script.String()
 }
 
 // hasTag reports whether the name of an image ends in a tag or a digest.

@@ -439,14 +439,16 @@ func TestActionlintAcceptsTheWorkflowForACluster(t *testing.T) {
 	tier.Integration(t)
 	install := ci.Install{From: ci.Repository + ".git"}
 	release := ci.Release{Manifests: "k8s", File: "web.plimsoll.yaml", Container: "app", Image: "registry.test/web"}
-	workflow, _ := ci.ClusterStage("github", install, release)
-	path := filepath.Join(t.TempDir(), "limits.yml")
-	if err := os.WriteFile(path, workflow, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if code, printed := finish(t, exec.Command("go", "tool", "-modfile=../tools/go.mod", "actionlint",
-		path)); code != 0 {
-		t.Errorf("exit code %d\n%s", code, printed)
+	for _, release.KindNamespace = range []string{"", "shop"} {
+		workflow, _ := ci.ClusterStage("github", install, release)
+		path := filepath.Join(t.TempDir(), "limits.yml")
+		if err := os.WriteFile(path, workflow, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if code, printed := finish(t, exec.Command("go", "tool", "-modfile=../tools/go.mod", "actionlint",
+			path)); code != 0 {
+			t.Errorf("with the namespace %q for kind: exit code %d\n%s", release.KindNamespace, code, printed)
+		}
 	}
 }
 

@@ -57,6 +57,13 @@ func (c Config) ReadRelease(ctx context.Context, say func(string)) (Config, erro
 	return c, nil
 }
 
+// NamespaceOfTest returns the namespace in which a later run of this release will test. No cluster is asked.
+func (c Config) NamespaceOfTest() (string, error) {
+	c.File = c.ScenarioFile()
+	namespace, err := c.Cluster.Namespace()
+	return cmp.Or(c.workloadOfFile().Namespace, namespace), err
+}
+
 // workloadOfFile returns the workload that the user's scenario file names. It is zero if there is no file to read.
 func (c Config) workloadOfFile() scenarios.Workload {
 	if c.File == "" {
