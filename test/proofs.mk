@@ -15,11 +15,12 @@ kind = sigs.k8s.io/kind@v0.33.0
 
 # These tests start the programs of `make build`; without the variables each test builds its own.
 kill check-versions restore e2e-v2 e2e-long throwaway hold days evidence history learned compare rollout paused-rollout: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
-kill restore e2e-v2 e2e-long: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
+no-registry: export PLIMSOLL_BIN = $(CURDIR)/bin/plimsoll
+kill restore e2e-v2 e2e-long no-registry: export PLIMSOLL_DEMO_BIN = $(CURDIR)/bin/demoservice
 
 # These targets run tests that call tier.Proof.
 check-versions e2e-v2 e2e-long throwaway hold days evidence whole-cluster weeks history: export PLIMSOLL_TIER = proof
-learned stall compare releases rollout paused-rollout: export PLIMSOLL_TIER = proof
+learned stall compare releases rollout paused-rollout no-registry: export PLIMSOLL_TIER = proof
 # These targets run tests of earlier tiers, with more cases.
 kill restore e2e-engine: export PLIMSOLL_TIER = e2e
 
@@ -28,7 +29,7 @@ hold stall history compare releases: export CGO_ENABLED = 0
 hold stall history compare releases: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 
 .PHONY: proofs race test-fresh platforms fuzz kill check-versions restore examples test-v2
-.PHONY: e2e e2e-engine e2e-v2 e2e-kind e2e-long throwaway
+.PHONY: e2e e2e-engine e2e-v2 e2e-kind e2e-long throwaway no-registry
 .PHONY: hold days evidence whole-cluster weeks history learned ordinary visits starters stall compare releases
 .PHONY: rollout paused-rollout full-node
 
@@ -93,6 +94,11 @@ e2e-v2: build ## Behaviour: check, tune and capacity work on a node with systemd
 
 e2e-kind: build .cache/bin/kind ## Behaviour: whether the cluster tests pass on KIND_IMAGE; needs Docker and root
 	test/kube/kind.sh '$(KIND_IMAGE)'
+
+no-registry: build .cache/bin/kind ## Behaviour: one command gives a result on kind, and so does the job of init --kind
+	$(MAKE) cluster-needs
+	PATH='$(CURDIR)/.cache/bin':$$PATH ENGINE=docker-26 test/engine/engine.sh \
+	  $(GO) test -count=1 -v -timeout 60m -run '$(or $(ONLY),.)' ./test/kind
 
 e2e-long: build ## Behaviour: whole searches work on a cluster, and 50 killed runs are restored; two hours
 	@if [ -z "$$PLIMSOLL_CLUSTER$$PLIMSOLL_KUBECONFIG" ]; then $(MAKE) cluster-needs; fi

@@ -3,6 +3,7 @@
 # Like an engine in a virtual machine, it has its own network, mounts and processes, and no route to anywhere. It needs root, and Debian's
 # or Ubuntu's packages, which it unpacks into the cache without installing them. Exit code 77: no engine can run here.
 # With ENGINE=podman, the engine is conda-forge's Podman with runc. vm.sh has crun, which refuses a machine with both versions of cgroups.
+# ENGINE=docker-26 takes dockerd from Debian 13. Older ones start no privileged container where root lacks a capability.
 set -euo pipefail
 need=$(dirname "$0")/../need.sh
 if [ "$(uname) $(id -u)" != 'Linux 0' ] || ! command -v apt-get >/dev/null; then
@@ -43,6 +44,14 @@ mkdir "$work/etc" "$work/overlay"
 echo '{}' >"$work/daemon.json"
 engine=(dockerd --host "$DOCKER_HOST" --config-file "$work/daemon.json" --data-root "$work/data" --cgroup-parent "/$name"
   --exec-opt native.cgroupdriver=cgroupfs)
+if [ "${ENGINE:-}" = docker-26 ]; then
+  if [ ! -x "$programs-26" ]; then
+    "$need" mmdebstrap mmdebstrap debian-archive-keyring
+    mmdebstrap --quiet --variant=extract --include=docker.io trixie "$work/trixie"
+    mv "$work/trixie/usr/sbin/dockerd" "$programs-26"
+  fi
+  engine[0]=$programs-26
+fi
 if [ "${ENGINE:-}" = podman ]; then
   if [ -n "$(find /sys/fs/cgroup -name libpod_parent)" ]; then
     echo 'the cgroup libpod_parent exists, from another Podman or a killed test: add VM=1, or remove it'
@@ -59,6 +68,7 @@ PATH=$programs/usr/sbin:$programs/usr/bin:$PATH unshare --net --pid --mount-proc
   "$@" &
   wait' "$work" "${engine[@]}" >"$work/log" 2>&1 &
 daemon=$!
+export PLIMSOLL_ENGINE_NETWORK=/proc/$daemon/ns/net # published ports are there
 chmod 711 "$work"
 until curl -fs -o /dev/null --unix-socket "$work/docker.sock" http://localhost/_ping; do
   if ! kill -0 "$daemon" 2>/dev/null; then

@@ -29,7 +29,7 @@ type clusterStage struct {
 type Runner struct {
 	// Checkout is the folder of the pull request, and Program is the plimsoll that the runner has installed.
 	Checkout, Program string
-	// Kubeconfig is the path of the file that the repository holds as its secret.
+	// Kubeconfig is the path of the file that the repository holds as its secret. It is empty for a job with kind.
 	Kubeconfig string
 	// Commit is what the host calls the pull request's commit.
 	Commit string
@@ -44,7 +44,7 @@ func (r Runner) Command(t *testing.T, pipeline []byte) *exec.Cmd {
 		t.Fatal(err)
 	}
 	secret, err := os.ReadFile(r.Kubeconfig)
-	if err != nil {
+	if err != nil && r.Kubeconfig != "" {
 		t.Fatal(err)
 	}
 	command := exec.CommandContext(t.Context(), "bash", "-e", "-o", "pipefail", "-c")
