@@ -21,3 +21,51 @@ func TestThePipelineKeepsAnAcceptedHost(t *testing.T) {
 		}
 	}
 }
+
+const databaseManifests = `{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db}, spec: {
+  selector: {matchLabels: {app: db}},
+  template: {metadata: {labels: {app: db}}, spec: {containers: [{name: db, image: "postgres:17"}]}}}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: db}, spec: {selector: {app: db}, ports: [{port: 5432}]}}
+`
+
+func TestThePipelineAcceptsAMigrationOnlyIfItSharesADependency(t *testing.T) {
+	const (
+		own     = `env: [{name: DATABASE_URL, value: "postgres://db:5432/api"}]`
+		both    = `env: [{name: DATABASE_URL, value: "postgres://db/api"}, {name: OLD_URL, value: "mysql://old/api"}]`
+		unknown = own + ", envFrom: [{secretRef: {name: api}}]"
+	)
+	for name, c := range map[string]struct {
+		settings, withFlag, withKey string
+		shares                      bool
+	}{
+		"nothing is brought":          {settings: own, shares: true},
+		"the flag brings all":         {settings: own, withFlag: "db.yaml"},
+		"the file brings all":         {settings: own, withKey: "db.yaml"},
+		"another database remains":    {settings: both, withFlag: "db.yaml", shares: true},
+		"the manifests lack a Secret": {settings: unknown, withFlag: "db.yaml", shares: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inServiceFolder(t)
+			saveFile(t, "api.yaml", strings.Replace(undeployedManifest, `"api:1"`, `"api:1", `+c.settings, 1))
+			saveFile(t, "db.yaml", databaseManifests)
+			saveFile(t, "api.plimsoll.yaml", `version: 1
+workload: {kind: kubernetes, object: deploy/api, port: 80, containers: [{name: app}], with: [`+c.withKey+`]}
+traffic: {hits: [{name: main, method: GET, path: /}]}
+scenarios: [{name: soak, kind: soak, rate: 60/s, for: 1m}]
+slos: [p90 < 4s]
+`)
+			args := []string{"init", "--ci", "github", "api.yaml"}
+			if c.withFlag != "" {
+				args = append(args, "--with", c.withFlag)
+			}
+			got := plimsoll(t, nil, args...)
+			if got.Code != 0 || strings.Contains(got.Out, "--allow migration") != c.shares {
+				t.Fatalf("got %+v", got)
+			}
+			if strings.Contains(got.Out, "set -- api.yaml --with 'db.yaml'\n") != (c.withFlag != "") {
+				t.Errorf("the pipeline must repeat only the flag --with:\n%s", got.Out)
+			}
+		})
+	}
+}

@@ -98,12 +98,15 @@ func (a *app) releaseOfStage(ctx context.Context, c session.Config, inKind bool)
 	r.Manifests = c.Next.Source
 	r.File = c.ScenarioFile()
 	r.Flags = flagsOfStage(c) // only the rendered chart shows all secret values of --set
+	namespace, err := c.NamespaceOfTest()
+	if err != nil {
+		return r, err
+	}
+	r.SharesNothing = c.Next.SharesNothing(namespace)
 	if !inKind {
 		return r, nil
 	}
-	if r.KindNamespace, err = c.NamespaceOfTest(); err != nil {
-		return r, err
-	}
+	r.KindNamespace = namespace
 	if *c.Cluster.Kubectl.Namespace == "" { // the pipeline creates only this namespace
 		r.Flags += shell.Flag("-n", r.KindNamespace)
 	}
@@ -144,7 +147,7 @@ func (a *app) sayWhatKindLacks(r ci.Release) {
 		a.notice("The pipeline tests the image that the manifests name, which has to be public. " +
 			"To build the image of each pull request, add --set-image CONTAINER=NAME.")
 	}
-	if !r.BringsDependencies {
+	if !r.SharesNothing {
 		a.notice("The cluster on the runner is empty. If the service needs a database, bring one with --with.")
 	}
 	a.notice("The CPU figures of a runner do not transfer to your nodes, so find CPU values in your own cluster.")

@@ -49,9 +49,9 @@ type Release struct {
 	Build string
 	// OwnImage is Plimsoll's image; it may be empty.
 	OwnImage string
-	// BringsDependencies is true if the test brings its own database. The pipeline then accepts no migration, so a run
-	// stops if it would still share a database.
-	BringsDependencies bool
+	// SharesNothing is true if the test brings all its dependencies along. The pipeline then accepts no migration, so it
+	// stops a later version that would share a database.
+	SharesNothing bool
 	// KindNamespace is empty for a pipeline that uses the user's cluster. Otherwise the pipeline starts kind on the
 	// runner, and creates this namespace for the test.
 	KindNamespace string
@@ -116,7 +116,7 @@ func (r Release) script() string {
 	}
 	fmt.Fprintf(&script, "manifests=%s\ntraffic=%s\n", shell.Word(r.Manifests), shell.Word(r.File))
 	fmt.Fprintf(&script, "set -- %s%s\n", r.Words(), r.Flags)
-	if !r.BringsDependencies {
+	if !r.SharesNothing {
 		script.WriteString(allowMigration)
 	}
 	script.WriteString(clusterScript)

@@ -31,10 +31,16 @@ spec:
       containers:
         - name: app
           image: localhost/web:1
-          env: [{name: PORT, value: "8080"}]
+          env: [{name: PORT, value: "8080"}, {name: DATABASE_URL, value: "postgres://db:5432/web"}]
           ports: [{containerPort: 8080}]
           readinessProbe: {httpGet: {path: /healthz, port: 8080}, periodSeconds: 1}
           resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 256Mi}}
+`
+	// dependency runs the service's own image, which the job replaces there too.
+	dependency = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: db}, spec: {selector: {matchLabels: {app: db}},
+  template: {metadata: {labels: {app: db}}, spec: {containers: [{name: db, image: "localhost/web:1"}]}}}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: db}, spec: {selector: {app: db}, ports: [{port: 5432}]}}
 `
 	scenarioFile = `version: 1
 workload: {kind: kubernetes, object: deploy/web, namespace: shop, port: 8080, containers: [{name: app}]}
@@ -43,7 +49,7 @@ scenarios: [{name: soak, kind: soak, rate: 60/s, warmup: 1s, for: 10s}]
 slos: [p90 < 4s]
 `
 	// check has an SLO that a busy machine meets too.
-	check = "plimsoll check k8s --path /healthz --rate 20/s --slo 'p90 < 4s' --allow migration --yes"
+	check = "plimsoll check k8s --with db.yaml --path /healthz --rate 20/s --slo 'p90 < 4s' --yes"
 )
 
 // project is the folder of a service, on a machine that has Docker, kind and Plimsoll.
@@ -71,6 +77,7 @@ func newProject(t *testing.T) project {
 	}
 	p.write("Dockerfile", dockerfile)
 	p.write("k8s/web.yaml", manifests)
+	p.write("db.yaml", dependency)
 	// The engine can't pull kind's default node image.
 	p.wrap("kind", `if [ "$1" = create ]; then set -- "$@" --image `+nodeImage+"; fi")
 	// The engine also stands in for GitLab's service container "docker".
@@ -162,8 +169,8 @@ func TestTheJobStartsKindAndNeedsNoSecret(t *testing.T) {
 			p.write("kubeconfig", `{apiVersion: v1, kind: Config, current-context: own,
   contexts: [{name: own, context: {cluster: own}}], clusters: [{name: own, cluster: {server: "http://127.0.0.1:1"}}]}`)
 			p.write("web.plimsoll.yaml", scenarioFile)
-			p.run(0, "plimsoll init --ci "+host+" --kind k8s --set-image app=web -o pipeline.yml")
-			pipeline := p.run(0, "cat pipeline.yml")
+			p.run(0, "plimsoll init --ci "+host+" --kind k8s --with db.yaml --set-image app=web -o pipeline.yml")
+			pipeline := p.run(0, "! grep -e '--allow migration' pipeline.yml && cat pipeline.yml")
 			p.env = append(p.env, "GITHUB_STEP_SUMMARY=summary.md")
 			p.finish(0, forge.Runner{Checkout: p.dir, Program: p.program, Commit: "abc"}.Command(t, []byte(pipeline)))
 			p.run(0, "cat plimsoll-report/comment.md", "this version fits", "ran in kind")
