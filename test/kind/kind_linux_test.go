@@ -35,10 +35,13 @@ spec:
           ports: [{containerPort: 8080}]
           readinessProbe: {httpGet: {path: /healthz, port: 8080}, periodSeconds: 1}
           resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 256Mi}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{port: 8080}]}}
 `
 	// dependency runs the service's own image, which the job replaces there too.
-	dependency = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: db}, spec: {selector: {matchLabels: {app: db}},
-  template: {metadata: {labels: {app: db}}, spec: {containers: [{name: db, image: "localhost/web:1"}]}}}}
+	dependency = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: db}, spec: {
+  selector: {matchLabels: {app: db}}, template: {metadata: {labels: {app: db}},
+  spec: {containers: [{name: db, image: "localhost/web:1", env: [{name: PORT, value: "5432"}]}]}}}}
 ---
 {apiVersion: v1, kind: Service, metadata: {name: db}, spec: {selector: {app: db}, ports: [{port: 5432}]}}
 `
