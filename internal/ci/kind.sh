@@ -1,6 +1,7 @@
 cluster=plimsoll-$$
 KUBECONFIG=$(mktemp)
 export KUBECONFIG
+# shellcheck disable=SC2317,SC2329 # the trap calls this function
 finish() {
   if [ -f plimsoll-report/comment.md ]; then
     printf '\n%s\n' 'This test ran in kind on a CI runner, whose CPU figures do not transfer to your nodes.' \
