@@ -32,7 +32,7 @@ It pushes for amd64 and arm64, with the credentials of "docker login". If it can
 machine's architecture, it pushes that one and warns.`,
 		Example: `  plimsoll image --push registry.example.com/tools/plimsoll
   plimsoll image --push registry.example.com/tools/plimsoll --arch amd64
-  plimsoll image -o plimsoll.tar`,
+  plimsoll image -o plimsoll.tar && kind load image-archive plimsoll.tar`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return a.makeImage(c.Context(), o) },
 	}

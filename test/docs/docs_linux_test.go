@@ -38,7 +38,7 @@ var left = []struct {
 	{regexp.MustCompile(`^docker |DEMO_IMAGE|docker://|compose\.yaml|-o compose|^cd examples$`), "needs a container engine; record.sh follows the tutorial"},
 	{regexp.MustCompile(`^go run \./bench/`), "is a benchmark"},
 	{regexp.MustCompile(`git push`), "publishes"},
-	{regexp.MustCompile(`image --push`), "needs a registry; internal/kubernetes/image has such runs"},
+	{regexp.MustCompile(`image --push|kind load`), "needs a registry or kind; internal/kubernetes/image and test/e2e/kube have such runs"},
 	{regexp.MustCompile(`plimsoll (apply|(check|tune|capacity|envelope) deploy/)`), "takes many minutes in a cluster; test/e2e/kube has such runs"},
 	{regexp.MustCompile(`plimsoll (check|tune) (-l |load-tests/)`), "needs several workloads and their files; internal/session/fleet and test/e2e/kube have such runs"},
 	{regexp.MustCompile(`plimsoll (check|tune|init) (k8s|charts)/`), "needs a cluster; test/e2e/kube has such runs"},

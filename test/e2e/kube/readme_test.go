@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -62,7 +63,9 @@ func TestCommandsOfTheREADME(t *testing.T) {
 	for _, line := range commandsOfREADME(t) {
 		arguments := strings.Fields(strings.ReplaceAll(line, "registry.example.com", address))
 		want := address + "/plimsoll"
-		if arguments[0] != "image" {
+		if arguments[0] == "image" { // the program for the other architecture would take minutes to compile
+			arguments = append(arguments, "--arch", runtime.GOARCH)
+		} else {
 			arguments = append(arguments, "--dry-run", "server")
 			want = "the cluster would accept these changes"
 		}
