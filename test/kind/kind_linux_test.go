@@ -146,6 +146,9 @@ func TestOneCommandGivesTheFirstResult(t *testing.T) {
 	p.run(0, `kind create cluster --name dev --wait 5m
 		docker build --quiet --tag localhost/web:1 . && kind load docker-image localhost/web:1 --name dev
 		docker exec dev-control-plane kubectl create rolebinding developer --clusterrole edit --user developer`)
+	// A controller fills the role edit some seconds after the cluster's start.
+	p.run(0, `docker exec dev-control-plane timeout 120 sh -c \
+		'until kubectl auth can-i --quiet create deployments --as developer; do sleep 1; done'`)
 	p.run(0, "cp "+kube.KubeconfigAs(t, filepath.Join(p.dir, "kubeconfig"), "developer", "default")+" kubeconfig")
 
 	p.run(0, check+" --dry-run server", "image into the kind cluster dev")

@@ -60,7 +60,9 @@ func (r Runner) Command(t *testing.T, pipeline []byte) *exec.Cmd {
 	script := []string{`mkdir -p .plimsoll && ln -sf "$PROGRAM" ` + filepath.Join(".plimsoll", "plimsoll")}
 	if len(stage.GitLab.Script) > 0 {
 		set(map[string]string{"KUBECONFIG": r.Kubeconfig})
-		set(stage.GitLab.Variables)
+		for name, value := range stage.GitLab.Variables {
+			set(map[string]string{name: strings.ReplaceAll(value, "$$", "$")}) // GitLab's escape of a dollar sign
+		}
 		script = append(script, stage.GitLab.Script...)
 	}
 	set(stage.Env)
