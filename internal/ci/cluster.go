@@ -49,8 +49,8 @@ type Release struct {
 	Build string
 	// OwnImage is Plimsoll's image; it may be empty.
 	OwnImage string
-	// SharesNothing is true if the test brings all its dependencies along. The pipeline then accepts no migration, so it
-	// stops a later version that would share a database.
+	// SharesNothing is true if the test brings all its dependencies along. The pipeline then accepts no migration, so
+	// it stops a later version that would share a database.
 	SharesNothing bool
 	// KindNamespace is empty for a pipeline that uses the user's cluster. Otherwise the pipeline starts kind on the
 	// runner, and creates this namespace for the test.

@@ -53,8 +53,8 @@ func packFor(ctx context.Context, running Program, say func(string), architectur
 	return own, err
 }
 
-// PackForAll packs the running version of plimsoll for amd64 and arm64. If only the program for this machine's architecture
-// can be had, PackForAll warns and packs that one, because most clusters need no other.
+// PackForAll packs the running version of plimsoll for amd64 and arm64. If only the program for this machine's
+// architecture can be had, PackForAll warns and packs that one, because most clusters need no other.
 func PackForAll(ctx context.Context, running Program, say func(string)) (Own, error) {
 	all, failure := packFor(ctx, running, say, "amd64", "arm64")
 	if failure == nil || ctx.Err() != nil {

@@ -17,7 +17,8 @@ func (c connection) ownImage() image.Choice {
 	}
 	choice := image.Choose(c.Image, c.Version)
 	if choice.Missing != nil && c.whyNotKind != nil {
-		choice.Missing = fmt.Errorf("%w\n  If kind made this cluster, plimsoll could load the image by itself, but\n    %w",
+		choice.Missing = fmt.Errorf(
+			"%w\n  If kind made this cluster, plimsoll could load the image by itself, but\n    %w",
 			choice.Missing, c.whyNotKind)
 	}
 	return choice
