@@ -31,6 +31,8 @@ func (r Result) mayLower(to *trial.Origin) bool {
 	switch {
 	case release == nil:
 		return !r.TestedElsewhere(to)
+	case len(release.Throwaway) > 0: // little data means little memory
+		return false
 	case release.ProductionHistory && cmp.Or(release.Namespace, r.Report.File.Workload.Namespace) == r.Target.Namespace:
 		return true
 	case release.Manifests != "" && to == nil:

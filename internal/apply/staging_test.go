@@ -106,3 +106,17 @@ func TestAValueThatStaysIsNotConfirmed(t *testing.T) {
 		}
 	}
 }
+
+func TestAThrowawayDatabaseLowersNothing(t *testing.T) {
+	releases := []trial.Release{{}, {Manifests: "k8s", New: true}, {Manifests: "k8s", ProductionHistory: true}}
+	for _, release := range releases {
+		var r Result
+		r.Report.Goal.Release = &release
+		if !r.mayLower(nil) {
+			t.Errorf("%+v may lower no value", release)
+		}
+		if release.Throwaway = []string{"sts/db"}; r.mayLower(nil) {
+			t.Errorf("%+v may lower values", release)
+		}
+	}
+}
