@@ -17,7 +17,8 @@ func TestScenarioFileSaysWhatToBring(t *testing.T) {
 	runnable := func(version, kind, name string) string {
 		return fmt.Sprintf("---\n{apiVersion: %s, kind: %s, metadata: {name: %s}, "+
 			"spec: {selector: {matchLabels: {a: b}}, "+
-			"template: {metadata: {labels: {a: b}}, spec: {containers: [{name: a, image: a}]}}}}\n", version, kind, name)
+			"template: {metadata: {labels: {a: b}}, spec: {containers: [{name: a, image: a}]}}}}\n",
+			version, kind, name)
 	}
 	scenarioFile := func(with string) string {
 		return "version: 1\nworkload: {kind: kubernetes, object: deploy/web, port: 80, containers: [{name: a}], " +

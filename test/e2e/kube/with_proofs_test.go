@@ -3,10 +3,12 @@ package kube
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net/http"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"sync"
@@ -34,6 +36,7 @@ type needyService struct {
 var needyServices = []needyService{
 	{"gitea", "gitea postgresql redis", "--with postgresql,redis,migrate --path /explore/users --rate 10/s"},
 	{"wordpress", "wordpress mariadb", "--with mariadb,wordpress-posts.yaml --path /wp-json/wp/v2/users --rate 5/s"},
+	{"mediawiki", "mediawiki postgresql", "deploy/mediawiki --with postgresql --path /wiki/Main_Page --rate 2/s"},
 }
 
 // prepare returns an empty namespace, and a folder that has the manifests of the service.
@@ -52,7 +55,8 @@ func (n needyService) prepare(t *testing.T) site {
 func (s site) inNewFolder(t *testing.T) site {
 	t.Helper()
 	s.dir = t.TempDir()
-	if err := os.CopyFS(s.dir, os.DirFS("testdata/with")); err != nil {
+	base := os.CopyFS(filepath.Join(s.dir, "base"), os.DirFS("../../oracle/apps/kustomize/base"))
+	if err := errors.Join(base, os.CopyFS(s.dir, os.DirFS("testdata/with"))); err != nil {
 		t.Fatal(err)
 	}
 	return s
@@ -92,7 +96,8 @@ func deployGitea(t *testing.T) (needyService, site) {
 	t.Helper()
 	gitea := needyServices[0]
 	s := gitea.prepare(t)
-	s.script(t, "helm template gitea gitea --no-hooks --set persistence=false -n "+s.ns+" | kubectl apply -f - -n "+s.ns)
+	s.script(t, "helm template gitea gitea --no-hooks --set persistence=false -n "+s.ns+
+		" | kubectl apply -f - -n "+s.ns)
 	s.Kubectl(t, "-n", s.ns, "rollout", "status", "deploy/gitea", "--timeout=5m")
 	return gitea, s
 }
@@ -229,7 +234,8 @@ func TestThrowawayAddsLittleTime(t *testing.T) {
 	without, _ := timed(sharing, "deploy/gitea", "--allow", "migration")
 	with, printed := timed(gitea)
 	var own time.Duration
-	for _, m := range regexp.MustCompile(`(redis is Ready|is complete) after (\S+)`).FindAllStringSubmatch(printed, -1) {
+	step := regexp.MustCompile(`(redis is Ready|is complete) after (\S+)`)
+	for _, m := range step.FindAllStringSubmatch(printed, -1) {
 		took, err := time.ParseDuration(m[2]) // redis is the last of the workloads, which start together
 		if err != nil {
 			t.Fatal(err)

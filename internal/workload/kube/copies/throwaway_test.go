@@ -122,7 +122,8 @@ func TestVariablesOfAServiceLeadToItsTwin(t *testing.T) {
 	for _, v := range linked(t, k, k.manifest, k.podSettings, deployed.TheCopy).Spec.Containers[0].Env {
 		got[v.Name] = v.Value
 	}
-	if got["DB_SERVICE_HOST"] != "10.9.9.0" || got["DB_PORT_5432_TCP"] != "tcp://10.9.9.0:5432" || got["DB_PORT"] != "" {
+	if got["DB_SERVICE_HOST"] != "10.9.9.0" || got["DB_PORT_5432_TCP"] != "tcp://10.9.9.0:5432" ||
+		got["DB_PORT"] != "" {
 		t.Errorf("the variables are %v; DB_PORT of the ConfigMap has to stay", got)
 	}
 }
