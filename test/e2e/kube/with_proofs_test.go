@@ -223,11 +223,15 @@ func TestThrowawayAddsLittleTime(t *testing.T) {
 		s.write(t, file{Trials: 1, Containers: "[{name: gitea}]", Startup: time.Minute, SLOs: "[restarts <= 0]"})
 		began := time.Now()
 		code, printed := s.run(t, n.arguments(s, "check", append(more, "-f", "scenarios.yaml")...)...)
-		// A repeated trial would count as the database's time.
-		if r := s.report(t, printed); code > 1 || len(r.Trials) != 2 {
-			tier.SkipBusy(t, printed)
+		took := time.Since(began)
+		r := s.report(t, printed)
+		if code > 1 && !tooBusy(r) {
+			t.Fatalf("exit code %d:\n%s", code, printed)
 		}
-		return time.Since(began), printed
+		for _, repeated := range r.Trials[1:] { // a busy machine decides how many follow the first
+			took -= repeated.Elapsed
+		}
+		return took, printed
 	}
 	sharing := gitea
 	_, sharing.flags, _ = strings.Cut(gitea.flags, "migrate")
@@ -242,7 +246,7 @@ func TestThrowawayAddsLittleTime(t *testing.T) {
 		}
 		own += took
 	}
-	t.Logf("a check takes %.0f s with the shared database, and %.0f s with its own, of which %v are its start and Job",
+	t.Logf("a check of one trial takes %.0f s with the shared database, and %.0f s with its own; start and Job: %v",
 		without.Seconds(), with.Seconds(), own)
 	if with-without-own > 45*time.Second {
 		t.Error("the database adds more than 45 s")
