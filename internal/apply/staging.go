@@ -11,6 +11,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -25,14 +26,16 @@ func (r Result) TestedElsewhere(to *trial.Origin) bool {
 	return was != nil && to != nil && was.UID != to.UID && was.Server != to.Server
 }
 
-// mayLower reports whether the test knows enough of the workload that gets the values to lower any of them.
-func (r Result) mayLower(to *trial.Origin) bool {
+// mayLower reports whether the test knows enough of the workload that gets the values to lower any of those that
+// its containers have now. A first limit counts as lower.
+func (r Result) mayLower(to *trial.Origin, now trial.Settings) bool {
 	release := r.Report.Goal.Release
+	hasValues := func(c trial.ContainerSettings) bool { return c.Resources != scenarios.Resources{} }
 	switch {
 	case release == nil:
 		return !r.TestedElsewhere(to)
-	case len(release.Throwaway) > 0: // little data means little memory
-		return false
+	case len(release.Throwaway) > 0 && (!release.New || slices.ContainsFunc(now, hasValues)):
+		return false // little data means little memory
 	case release.ProductionHistory && cmp.Or(release.Namespace, r.Report.File.Workload.Namespace) == r.Target.Namespace:
 		return true
 	case release.Manifests != "" && to == nil:
@@ -51,7 +54,7 @@ func (r Result) ForProduction(s autoscaling.Snapshot, now trial.Settings) (Resul
 		return r, nil
 	}
 	r.fromStaging = r.TestedElsewhere(s.Origin)
-	if r.mayLower(s.Origin) {
+	if r.mayLower(s.Origin, now) {
 		return r, nil
 	}
 	found := *r.Report.Result.Result

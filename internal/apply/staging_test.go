@@ -109,14 +109,18 @@ func TestAValueThatStaysIsNotConfirmed(t *testing.T) {
 
 func TestAThrowawayDatabaseLowersNothing(t *testing.T) {
 	releases := []trial.Release{{}, {Manifests: "k8s", New: true}, {Manifests: "k8s", ProductionHistory: true}}
+	now := trial.Settings{{Container: "app", Resources: scenarios.Resources{MemoryLimit: scenarios.GiB}}}
 	for _, release := range releases {
 		var r Result
 		r.Report.Goal.Release = &release
-		if !r.mayLower(nil) {
+		if !r.mayLower(nil, now) {
 			t.Errorf("%+v may lower no value", release)
 		}
-		if release.Throwaway = []string{"sts/db"}; r.mayLower(nil) {
+		if release.Throwaway = []string{"sts/db"}; r.mayLower(nil, now) {
 			t.Errorf("%+v may lower values", release)
+		}
+		if got := r.mayLower(nil, trial.Settings{{Container: "app"}}); got != release.New {
+			t.Errorf("%+v gives a first limit: %v", release, got)
 		}
 	}
 }
