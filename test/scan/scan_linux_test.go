@@ -124,7 +124,7 @@ func checkValues(s site) {
 		}
 	}
 	s.expect(s.plimsoll(0, "scan", "-n", "shop", "--prometheus-url", s.metrics, "--memory-limit", "lowest").printed,
-		"--memory-limit 'lowest' # load-tests copies")
+		"--memory-limit lowest # load-tests copies")
 	table := s.plimsoll(0, "scan", "-n", "shop", "--prometheus-url", s.metrics).printed
 	s.expect(table, "1000m 110m at the p95 of 3 days, a Pod used 100m, plus 5%",
 		// The HPA keeps its point, which counts the proxy: 60% of 1100m is 660m.
