@@ -101,7 +101,8 @@ func TestAValueThatStaysIsNotConfirmed(t *testing.T) {
 		t.Error("the raised request has to count as confirmed, and the limit that stays must not")
 	}
 	for _, v := range got.Proposal().Values {
-		if isRaised := v.Limit == memory && v.Setting == trial.RequestSetting; isRaised == (v.RestsOn == trial.OnToday) {
+		isRaised := v.Limit == memory && v.Setting == trial.RequestSetting
+		if isRaised == (v.RestsOn == trial.OnToday) {
 			t.Errorf("a pull request would show %+v", v)
 		}
 	}

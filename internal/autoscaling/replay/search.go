@@ -199,7 +199,8 @@ func (s *search) atPodHours(hours float64, reactive []Candidate) Outcome {
 func (s *search) compare(variants []Forecast, reactive []Candidate) Comparison {
 	f := variants[0]
 	c := Comparison{Method: f.Method}
-	if from := s.ticks(f.Method.period()); from > 0 && (from >= s.split || lists.Known(s.load[from:s.split]) < s.ticks(min(f.Method.period(), 2*day))) {
+	if from := s.ticks(f.Method.period()); from > 0 &&
+		(from >= s.split || lists.Known(s.load[from:s.split]) < s.ticks(min(f.Method.period(), 2*day))) {
 		c.Why = "the history is too short"
 		return c
 	}

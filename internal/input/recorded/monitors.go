@@ -181,7 +181,8 @@ func takeProbesDue(lines []*mention, probes []Probe, end time.Time) {
 		return
 	}
 	due := perSecond * end.Sub(lines[0].at).Seconds()
-	found := float64(lists.Count(lines, func(m *mention) bool { return m.role == byMonitor && !isMonitorAgent(m.agent) }))
+	isProbe := func(m *mention) bool { return m.role == byMonitor && !isMonitorAgent(m.agent) }
+	found := float64(lists.Count(lines, isProbe))
 	if areFound, notLogged := found > due/2, float64(len(open)) < due/2; areFound || notLogged {
 		return
 	}
