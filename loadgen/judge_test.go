@@ -3,6 +3,7 @@ package loadgen
 import (
 	"fmt"
 	"net/http"
+	"net/url"
 	"strings"
 	"sync"
 	"testing"
@@ -38,6 +39,7 @@ func errorPages(w http.ResponseWriter, r *http.Request) {
 func TestAnErrorPageNeverPasses(t *testing.T) {
 	const follow = "\n  follow_redirects: true"
 	const login = "\n  login: {path: /session}"
+	const cookie = "\n  headers: {Cookie: sid=expired}"
 	cases := []struct{ keys, hit, fails string }{
 		{follow, `path: "/account?to=/users/sign_in"`, "redirected to the log-in page /users/sign_in"},
 		{follow, `path: "/account?to=/anmelden"`, "redirected to the log-in page /anmelden"},
@@ -47,6 +49,9 @@ func TestAnErrorPageNeverPasses(t *testing.T) {
 		{login, `path: /account`, "it is a log-in page"},
 		{login, `path: /profile`, ""},
 		{login, `path: /login`, ""},
+		{cookie, `path: /account`, "it is a log-in page"},
+		{cookie, `path: /account, expect: {login_page: true}`, ""},
+		{cookie, `path: /login`, ""},
 		{"", `path: /account`, ""},
 		{"", `path: /login, form: {user: ann, password: wrong}`, "it is a log-in page"},
 		{"", `path: "/graphql?1"`, "it has GraphQL errors"},
@@ -159,14 +164,47 @@ func TestAFieldForAPasswordIsFoundInEachSpelling(t *testing.T) {
 	}
 }
 
+func TestAPageThatConfirmsAPasswordIsNoLoginPage(t *testing.T) {
+	const field = `<input type="password" name="password">`
+	for page, want := range map[string]bool{
+		`<h1>Orders</h1><dialog><form action=/sudo>` + field + `</form></dialog>`: false,
+		`<form><input name=q></form><form>Confirm your password` + field:          false,
+		`<div class=modal><input hidden autocomplete=username>` + field:           false,
+		`<a href="/users/sign_out">Abmelden</a><form action=/delete>` + field:     false,
+		`<h1>Orders</h1><!-- ` + passwordForm + ` -->`:                            false,
+		`<!-- old --><!--><form action="/login?logout">` + field + `<!-- end -->`: true,
+		`<dialog><FORM><INPUT TYPE=EMAIL>` + field + `</FORM></dialog>`:           true,
+		`<a href=/logout>Log out</a><form><input name=user>` + field + `</form>`:  true,
+	} {
+		if got := asksForPassword([]byte(page)); got != want {
+			t.Errorf("%s: %t, want %t", page, got, want)
+		}
+	}
+}
+
+func TestACookieIsNoSessionBeforeALoginOrAfterALogout(t *testing.T) {
+	site := func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodGet {
+			answer(w, "%s", passwordForm)
+		}
+	}
+	plan := withTraffic(t, planFor(testServer(t, site), 50, 200*time.Millisecond), `
+	headers: {Cookie: consent=yes}
+	hits:
+		- {name: enter, steps: [{path: /}, {path: /news}, {path: /login, form: {password: right}}]}
+		- {name: leave, steps: [{path: /logout}, {path: /}]}`, nil)
+	wantAll(t, plan, OK, "")
+}
+
 // No page makes the readers of HTML panic, and they find a field that a browser would find at its end.
 func FuzzFormValue(f *testing.F) {
 	f.Add(`<p>token</p><input name="tokens" value="1"><a href="<token">`)
 	f.Add(`<textarea name=token>` + passwordForm)
 	f.Fuzz(func(t *testing.T, page string) {
 		asksForPassword([]byte(page))
+		formValue([]byte(page), "token", &targetForm{&url.URL{Path: "/"}, "/notes"})
 		page = strings.NewReplacer(`"`, "", "'", "").Replace(page) // an open quote would swallow the field
-		_, found := formValue([]byte(page+`><input name="token" value="7">`), "token")
+		_, found := formValue([]byte(page+`><input name="token" value="7">`), "token", nil)
 		if !found && !strings.Contains(page, "<!") {
 			t.Errorf("no field after %q", page)
 		}

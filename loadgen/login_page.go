@@ -2,6 +2,7 @@ package loadgen
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -39,6 +40,8 @@ type loginPageCheck struct {
 type sessionState struct {
 	// loggedIn is true after a log-in, and inCookie is true if the service then knows the user by a cookie.
 	loggedIn, inCookie bool
+	// loggedOut is true after a log-out, which also ends the session of a cookie that the file gives.
+	loggedOut bool
 }
 
 // submitsLogin reports whether the hit sends a password in order to log in.
@@ -53,13 +56,16 @@ func submitsLogin(hit scenarios.Hit) bool {
 func (s *sessionState) checkFor(steps []scenarios.Hit, sendsCookie bool) loginPageCheck {
 	hit := steps[0]
 	path, _, _ := strings.Cut(hit.Path, "?")
-	check := loginPageCheck{true, s.loggedIn, s.loggedIn && (s.inCookie || sendsCookie), path}
+	// A Cookie header stands for a log-in that was made earlier, unless the visit has yet to log in.
+	bringsSession := sendsCookie && !s.loggedOut && !slices.ContainsFunc(steps, submitsLogin)
+	loggedIn := s.loggedIn || bringsSession
+	check := loginPageCheck{true, loggedIn, loggedIn && (s.inCookie || sendsCookie), path}
 	switch {
 	case submitsLogin(hit):
 		*s = sessionState{loggedIn: true, inCookie: true}
 		check = loginPageCheck{true, true, true, path}
 	case logoutRequest.MatchString(path):
-		*s = sessionState{}
+		*s = sessionState{loggedOut: true}
 		return loginPageCheck{}
 	case accountRequest.MatchString(path) || loginRequest.MatchString(path):
 		return loginPageCheck{}

@@ -22,6 +22,8 @@ type saver struct {
 	column int
 	path   jsonPath
 	match  *regexp.Regexp // nil: the whole value is saved
+	// target is nil unless the value is a form field that a later step sends back.
+	target *targetForm
 	// secret values are removed from all output. oneLine is true if a header may get the value.
 	secret, oneLine bool
 }
@@ -113,9 +115,10 @@ func (s *saver) find(r *received, of *visit) ([]byte, error) {
 		}
 		return nil, fmt.Errorf("without a header %s", s.Header)
 	case s.Cookie != "":
-		return of.cookieValue(s.Cookie)
+		value, err := of.cookieValue(s.Cookie)
+		return decodedCookie(s.Cookie, value), err
 	case s.Form != "":
-		if value, found := formValue(r.body.bytes, s.Form); found {
+		if value, found := formValue(r.body.bytes, s.Form, s.target); found {
 			return []byte(value), nil
 		}
 		return nil, fmt.Errorf("without a form field %s", s.Form)

@@ -286,6 +286,9 @@ func newKind(hit scenarios.Hit, base *url.URL, protocol scenarios.Protocol, n *v
 	kind.headers = slices.DeleteFunc(kind.headers, func(h headerTemplate) bool { // RFC 9113 8.2.2
 		return protocol == scenarios.HTTP2 && strings.EqualFold(h.name, "TE") && h.value.fixed() && h.value.text(values{}) != "trailers"
 	})
+	if protocol != scenarios.GRPCP {
+		kind.addReferer(hit, base)
+	}
 	kind.writeHead()
 	if kind.head.fixed() && kind.body.fixed() {
 		kind.static = kind.append(nil, values{})

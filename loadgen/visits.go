@@ -56,6 +56,7 @@ func newSteps(t scenarios.Traffic, steps []scenarios.Hit, base *url.URL, n *voca
 		n.unique = splitMix64(n.unique) // each step has its own {{.uuid}}
 	}
 	markHeaderValues(kinds)
+	markTargetForms(kinds)
 	return kinds, errors.Join(problems...)
 }
 

@@ -68,6 +68,7 @@ func fileFields(d *draft) []field {
 			doc: "The conditions that every scenario must meet, or [auto](rate-and-slos.md#without-an-slo). " +
 				"OOM kills and restarts also fail a trial, unless an SLO allows them."}),
 		jobField(d),
+		checkField(&d.Tuning.Check),
 		{key: "tuning", value: object(&d.tuning, "tuning", func() []field { return tuningFields(&d.Tuning, &d.tuning) }),
 			doc: "The range, safety margin and time budget of the search for limits."},
 	}

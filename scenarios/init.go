@@ -302,6 +302,12 @@ func InitObject(w Workload, g Guess) []byte {
 	for _, c := range w.Containers {
 		fmt.Fprintf(&containers, "\n    - name: %s", NameText(c.Name))
 	}
+	if len(w.With) > 0 {
+		containers.WriteString("\n  # What each test brings along, such as a throwaway database.\n  with:")
+		for _, value := range w.With {
+			fmt.Fprintf(&containers, "\n    - %q", value)
+		}
+	}
 	if w.IsJob() {
 		return initJobOf(w, containers.String(), g.MaxDuration)
 	}

@@ -31,7 +31,8 @@ func savedValue(s *Saved) value {
 			{key: "json", value: scalar(&s.JSON, text()),
 				doc: "Saves this field of a JSON reply, such as access_token or items.0.id."},
 			{key: "header", value: scalar(&s.Header, text()), doc: "Saves this header of the reply."},
-			{key: "cookie", value: scalar(&s.Cookie, text()), doc: "Saves this cookie."},
+			{key: "cookie", value: scalar(&s.Cookie, text()),
+				doc: "Saves this cookie. One with csrf or xsrf in its name is URL-decoded."},
 			{key: "form", value: scalar(&s.Form, text()),
 				doc: "Saves the value of the HTML `input`, `textarea` or `meta` element of this name, " +
 					"such as a CSRF token."},

@@ -125,7 +125,8 @@ type GRPC struct {
 // Decodes is true if hits may cost much more than their sending: a reply is unpacked to look into it, or a message is
 // encoded for each call.
 func (t Traffic) Decodes() bool {
-	if t.HasVisits() || t.Login.KeepsCookies() || slices.ContainsFunc(t.Hits, Hit.ChecksBody) {
+	hasSession := t.Login.KeepsCookies() || slices.ContainsFunc(t.Hits, Hit.sendsCookie)
+	if t.HasVisits() || hasSession || slices.ContainsFunc(t.Hits, Hit.ChecksBody) {
 		return true
 	}
 	return (t.Protocol == HTTP2 || t.Protocol == GRPCP) && slices.ContainsFunc(t.Hits, func(h Hit) bool {
@@ -165,6 +166,11 @@ type Hit struct {
 	// Save has the values that the later steps get from the reply, and Pause is the time until the next step.
 	Save  []Saved       `json:"save,omitempty"`
 	Pause time.Duration `json:"pause_ns,omitempty"`
+}
+
+// sendsCookie reports whether the request has a Cookie header. Its replies are then searched for a log-in form.
+func (h Hit) sendsCookie() bool {
+	return slices.ContainsFunc(h.Headers, func(v Variable) bool { return strings.EqualFold(v.Name, "Cookie") })
 }
 
 // templates are its path, its body, the values of its headers, and the values that it expects.

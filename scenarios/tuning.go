@@ -82,6 +82,8 @@ type Tuning struct {
 	Probe   string `json:"probe"`
 	Confirm string `json:"confirm"`
 	Prices  Prices `json:"prices"`
+	// Check is the section "check" of the file.
+	Check CheckRules `json:"check,omitzero"`
 }
 
 // Headroom is a ratio: 0.2 adds 20%.

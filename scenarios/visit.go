@@ -50,7 +50,7 @@ func (t Traffic) LongestVisit() time.Duration {
 func hitsValue(to *[]Hit) value {
 	v := list(to, 1, hitValue)
 	readRequests := v.read
-	visit := func() value { return visitValue(make([]Hit, 1)) }
+	visit := func() value { return visitValue(make([]Hit, 1), []bool{false}) }
 	v.schema = func() schema {
 		entry := schema{"anyOf": []schema{hitValue(new(Hit)).schema(), visit().schema()}}
 		return schema{"type": "array", "minItems": 1, "items": entry}
@@ -63,14 +63,15 @@ func hitsValue(to *[]Hit) value {
 		// The reader knows values by their addresses, so the slice must not grow.
 		size := 0
 		for _, entry := range n.Content {
-			size += max(countSteps(entry), 1)
+			size += max(countRequests(pausesIn(entry)), 1)
 		}
 		*to = make([]Hit, size)
 		ok := true
 		free := *to
 		for i, entry := range n.Content {
-			if steps := countSteps(entry); steps > 0 {
-				ok = r.value(visitValue(free[:steps]), element(n, i)) && ok
+			isPause := pausesIn(entry)
+			if steps := countRequests(isPause); steps > 0 {
+				ok = r.value(visitValue(free[:steps], isPause), element(n, i)) && ok
 				free = free[steps:]
 			} else {
 				ok = r.value(hitValue(&free[0]), element(n, i)) && ok
@@ -84,12 +85,47 @@ func hitsValue(to *[]Hit) value {
 
 // countSteps returns 0 for a mapping without the key steps. With the key it returns at least 1, whatever its value is.
 func countSteps(n *yaml.Node) int {
-	for i := 0; n.Kind == yaml.MappingNode && i+1 < len(n.Content); i += 2 {
-		if n.Content[i].Value == "steps" {
-			return max(len(n.Content[i+1].Content), 1)
-		}
+	if steps := stepsIn(n); steps != nil {
+		return max(len(steps.Content), 1)
 	}
 	return 0
+}
+
+// stepsIn returns the value of the key steps, or nil if n has no such key.
+func stepsIn(n *yaml.Node) *yaml.Node {
+	for i := 0; n.Kind == yaml.MappingNode && i+1 < len(n.Content); i += 2 {
+		if n.Content[i].Value == "steps" {
+			return n.Content[i+1]
+		}
+	}
+	return nil
+}
+
+// pausesIn reports for each step of an entry whether the step has only a pause, and so is no request.
+// A visit needs a request, so in a visit that has nothing else, the first step counts as one.
+func pausesIn(entry *yaml.Node) []bool {
+	isPause := make([]bool, countSteps(entry))
+	if len(isPause) == 0 {
+		return nil
+	}
+	for i, step := range stepsIn(entry).Content {
+		isPause[i] = step.Kind == yaml.MappingNode && len(step.Content) == 2 && step.Content[0].Value == "pause"
+	}
+	if countRequests(isPause) == 0 {
+		isPause[0] = false
+	}
+	return isPause
+}
+
+// countRequests returns how many steps of a visit are requests.
+func countRequests(isPause []bool) int {
+	count := 0
+	for _, pauses := range isPause {
+		if !pauses {
+			count++
+		}
+	}
+	return count
 }
 
 // stepsValue reads a list of n steps. The function step returns the value for the step with that index.
@@ -110,11 +146,19 @@ func stepsValue(n int, step func(i int) value) value {
 	return v
 }
 
-// visitValue reads a visit into steps, which has an element for each step in the file.
-func visitValue(steps []Hit) value {
-	first := &steps[0]
+// visitValue reads a visit into requests. isPause has an element for each step in the file, as from pausesIn.
+// A step that has only a pause adds to the pause of the request before it.
+func visitValue(requests []Hit, isPause []bool) value {
+	first := &requests[0]
 	weight := 1.0
+	steps := make([]*Hit, len(isPause))
 	for i := range steps {
+		if isPause[i] {
+			steps[i] = new(Hit)
+		} else {
+			steps[i] = &requests[0]
+			requests = requests[1:]
+		}
 		steps[i].setDefaults()
 	}
 	v := object(nil, "a visit in traffic.hits", func() []field {
@@ -124,7 +168,7 @@ func visitValue(steps []Hit) value {
 				doc: "How often this visit begins, relative to the other entries."},
 			{key: "data", value: dataValue(&first.Data),
 				doc: "A [data file](files.md#data-files). All steps of one visit get the same row."},
-			must(field{key: "steps", value: stepsValue(len(steps), func(i int) value { return stepValue(&steps[i]) }),
+			must(field{key: "steps", value: stepsValue(len(steps), func(i int) value { return stepValue(steps[i]) }),
 				doc: "The requests of the [visit](load.md#visits), in order. They share their cookies."}),
 		}
 	})
@@ -134,8 +178,14 @@ func visitValue(steps []Hit) value {
 		if first.Visit == "" { // the name could not be read, and the steps are still checked together
 			first.Visit = n.path
 		}
-		for i := range steps {
-			step := &steps[i]
+		var before *Hit
+		for i, step := range steps {
+			if isPause[i] {
+				r.addPause(before, step)
+				continue
+			}
+			before = step
+			r.warnOfPause(step)
 			step.Visit = first.Visit
 			step.Weight = weight
 			if !r.given(&step.Name) {
@@ -148,6 +198,25 @@ func visitValue(steps []Hit) value {
 	return v
 }
 
+// addPause adds the time of a step that has only a pause to the request before it, which may be nil.
+func (r *reader) addPause(before, step *Hit) {
+	if before == nil {
+		r.warn(r.at(step), "a pause before the first request has no effect, because the rate decides when visits begin")
+		return
+	}
+	before.Pause += step.Pause
+}
+
+// warnOfPause warns of a request that looks like a pause, such as {name: think, pause: 2s}.
+func (r *reader) warnOfPause(step *Hit) {
+	keys := len(r.at(step).Content) / 2
+	hasNameAtMost := keys == 1 || (keys == 2 && r.given(&step.Name))
+	if r.given(&step.Pause) && hasNameAtMost {
+		r.warn(r.at(step), "this step sends GET / before its pause; write path: / if you mean that. "+
+			"A step only pauses if it follows a request, and has no other key")
+	}
+}
+
 func stepValue(h *Hit) value {
 	return object(h, "a step of a visit", func() []field {
 		own := []field{
@@ -155,7 +224,8 @@ func stepValue(h *Hit) value {
 				doc: "Name in reports and SLOs. Default: the name of the visit with the number of the step."},
 			saveField(&h.Save, "Values to take from the reply, for the templates of the later steps."),
 			{key: "pause", value: scalar(&h.Pause, duration(0, longestPause)),
-				doc: "How long the user waits between the reply and the next step."},
+				doc: "How long the user waits between the reply and the next step. " +
+					"A step with no other key only waits."},
 		}
 		return append(own, stepFields(h)...)
 	})

@@ -69,6 +69,7 @@ func TestMistakesInTrafficNameTheWayOut(t *testing.T) {
 		`hits: [{name: a}], protocol: websocket`:                                         "traffic.command",
 		`hits: [{name: a}], login: {url: "wss://shop.test"}`:                             "traffic.command",
 		`hits: [{name: a, steps: [{method: a.B/C}]}], protocol: grpc`:                    "traffic.command",
+		`hits: [{name: a, steps: [{path: /}, {pause: soon}]}]`:                           "soon",
 		`hits: [{name: b}]`: `no request is called "a"`,
 	} {
 		if _, said := readKeys(shopURL+keys, "a errors < 1%"); !strings.Contains(said, want) {
@@ -87,6 +88,26 @@ func TestTheOppositeIsNeverSuggested(t *testing.T) {
 	} {
 		if got, _ := Nearest(given, allowed); got != want {
 			t.Errorf("for %s: %q, want %q", given, got, want)
+		}
+	}
+}
+
+func TestAStepWithOnlyAPauseSendsNothing(t *testing.T) {
+	for steps, want := range map[string]struct{ hits, warning string }{
+		`{path: /a, pause: 1s}, {pause: 2s}, {pause: 3s}, {path: /b}`: {"v-1 /a 6s, v-4 /b 0s", ""},
+		`{path: /a}, {pause: 2s}`:                                     {"v-1 /a 2s", ""},
+		`{pause: 2s}, {path: /a}`:                                     {"v-2 /a 0s", "has no effect"},
+		`{path: /a}, {name: home, pause: 2s}`:                         {"v-1 /a 0s, home / 2s", "sends GET /"},
+		`{pause: 1s}, {pause: 2s}`:                                    {"v-1 / 3s", "sends GET /"},
+	} {
+		file, said := readKeys(shopURL+"hits: [{name: v, steps: ["+steps+"]}]", "errors < 1%")
+		var hits []string
+		for _, hit := range file.Traffic.Hits {
+			hits = append(hits, hit.Name+" "+hit.Path+" "+hit.Pause.String())
+		}
+		isWarningRight := strings.Contains(said, want.warning) && (said == "") == (want.warning == "")
+		if strings.Join(hits, ", ") != want.hits || !isWarningRight {
+			t.Errorf("%s: got %q and %q, want %+v", steps, hits, said, want)
 		}
 	}
 }

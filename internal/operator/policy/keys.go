@@ -26,7 +26,8 @@ const (
 
 func rules() []rule {
 	return []rule{
-		{``, "version workload traffic scenarios slos tuning", ""},
+		{``, "version workload traffic scenarios slos tuning check", ""},
+		{`check`, "fail_on_change accepted_growth", ""},
 		{`workload`, "kind object namespace name replicas port containers startup", ""},
 		{`workload`, "copy_patch", Patches},
 		{`workload`, "readiness stop_grace simulated", Local},
