@@ -21,9 +21,11 @@ const (
 	longestHistogram = 32 << 20
 )
 
-// collector measures the live data of a JVM. That JVM has listened on its attach socket from its start, so it needs no signal.
+// collector measures the live data of a heap now and then.
 type collector struct {
-	socket, counters string
+	// measure makes the runtime collect its garbage. live is nil without an answer, and skipped is true if the runtime
+	// has not collected.
+	measure func() (live *scenarios.Bytes, skipped bool)
 
 	mu sync.Mutex
 	// due is zero during a collection.
@@ -46,17 +48,32 @@ func (c *collector) liveData() (_ *scenarios.Bytes, count int) {
 	return c.live, c.count
 }
 
+// newCollector returns a collector whose first collection is due after collectEvery.
+func newCollector(measure func() (*scenarios.Bytes, bool)) *collector {
+	return &collector{measure: measure, due: time.Now().Add(collectEvery)}
+}
+
 func (c *collector) collect() {
-	const full = "sun.gc.collector.1.invocations"
-	before, began := parseCounters(content(c.counters)), time.Now()
-	live := histogramTotal(c.socket)
-	// While native code holds an array, a JVM skips the collection and counts garbage too. ZGC and Shenandoah, which have no
-	// policy, never collect for this: they count only what they can reach.
-	skipped := before.texts["sun.gc.policy.name"] != "" && parseCounters(content(c.counters)).numbers[full] == before.numbers[full]
+	began := time.Now()
+	live, skipped := c.measure()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.due = began.Add(max(collectEvery, restPerPause*time.Since(began))); live == nil || !skipped {
 		c.live, c.count = live, c.count+1
+	}
+}
+
+// liveDataOfJVM returns the measure of a collector for a JVM. That JVM has listened on its attach socket from its
+// start, so it needs no signal.
+func liveDataOfJVM(socket, counters string) func() (*scenarios.Bytes, bool) {
+	const full = "sun.gc.collector.1.invocations"
+	return func() (*scenarios.Bytes, bool) {
+		before := parseCounters(content(counters))
+		live := histogramTotal(socket)
+		// While native code holds an array, a JVM skips the collection and counts garbage too. ZGC and Shenandoah,
+		// which have no policy, never collect for this: they count only what they can reach.
+		hasPolicy := before.texts["sun.gc.policy.name"] != ""
+		return live, hasPolicy && parseCounters(content(counters)).numbers[full] == before.numbers[full]
 	}
 }
 

@@ -43,7 +43,7 @@ type process struct {
 	// runtime is nil until the process is read. recognised: it has one with a heap. settled: reading again would tell no more.
 	runtime             *observer.Runtime
 	recognised, settled bool
-	// collector is nil unless it is a JVM that was started for it.
+	// collector is nil unless it is a JVM or Node.js that was started for it.
 	collector *collector
 }
 
@@ -127,6 +127,9 @@ func (p *process) read(executable string, limit scenarios.Bytes) {
 		seen.Kind, seen.Config = runtimes.DotNet, p.runtimeConfig(executable, seen.Command)
 	case name == "node", name == "nodejs":
 		seen.Kind = runtimes.Node
+		if seen.Collected() {
+			p.collector = newCollector((&inspector{dir: p.dir}).liveData)
+		}
 	case seen.Env["GOGC"] == "off":
 		seen.Kind = runtimes.Go
 	}
@@ -151,7 +154,7 @@ func (p *process) readCounters(seen *runtimes.Process, maps string) (starting bo
 	}
 	seen.Arguments, seen.Capacity, seen.Serial = c.texts["java.rt.vmArgs"], c.capacity(), c.texts["sun.gc.policy.name"] == "Copy:MSC"
 	if seen.Collected() {
-		p.collector = &collector{socket: p.dir + "/root/tmp/.java_pid" + filepath.Base(path), counters: path, due: time.Now().Add(collectEvery)}
+		p.collector = newCollector(liveDataOfJVM(p.dir+"/root/tmp/.java_pid"+filepath.Base(path), path))
 	}
 	return false
 }
