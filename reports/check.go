@@ -40,6 +40,8 @@ func addCheck(d *document.Document, r Run) {
 	for i, f := range c.Findings {
 		switch {
 		case f.Rule == baseline.Regression, f.Error && i == 0: // the table or the verdict has it
+		case f.Shared:
+			d.Facts = append(d.Facts, "The version before has this risk too: "+Clean(f.Text)+".")
 		case f.Error:
 			d.Warnings = append(d.Warnings, document.Warning{Level: document.Error, Text: f.Text})
 		case f.Rule == baseline.Growth:
@@ -48,6 +50,7 @@ func addCheck(d *document.Document, r Run) {
 			spare = append(spare, f.Text)
 		}
 	}
+	addChange(d, r)
 	usage, guessed := usageTable(r)
 	if d.Tables = []document.Table{usage}; len(c.Differences) > 0 {
 		d.Tables[0] = differenceTable(slices.DeleteFunc(slices.Clone(c.Differences), func(x baseline.Difference) bool { return !x.Worse && !x.Better && !x.Main() }), false)
@@ -67,7 +70,9 @@ func whyChecked(r Run) string {
 	last, _ := lastOf(r.Trials)
 	p99, known := last.Observation.Load.Quantile(0.99)
 	switch {
-	case c.Judgement == trial.Fail && len(c.Findings) > 0 && c.Findings[0].Rule == baseline.Regression:
+	case c.FailsBy(baseline.Regression) && c.Change != nil:
+		return "The scenario file fails such a change, with check.fail_on_change."
+	case c.FailsBy(baseline.Regression):
 		return "This version is worse than the baseline, by more than the noise."
 	case c.Judgement != trial.Pass:
 		return "Cause: " + strings.TrimSuffix(c.Why, ".") + "." // which may begin with the name of a container

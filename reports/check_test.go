@@ -114,8 +114,8 @@ func TestARequestBelowTheUsageIsNotKept(t *testing.T) {
 		use  trial.ContainerUse
 		want string
 	}{
-		"CPU":           {trial.ContainerUse{CPU: new(0.15)}, "than it requests"},
-		"memory":        {trial.ContainerUse{WorkingSet: new(65 * scenarios.MiB)}, "than it requests"},
+		"CPU":           {trial.ContainerUse{CPU: new(0.15)}, "above a request"},
+		"memory":        {trial.ContainerUse{WorkingSet: new(65 * scenarios.MiB)}, "above a request"},
 		"a peak of CPU": {trial.ContainerUse{CPU: new(0.08), CPUMax: new(0.15)}, "keep these"},
 	} {
 		c.use.Container = "app"

@@ -91,6 +91,8 @@ type page struct {
 	Live *liveView
 	// Usage is the picture beside the verdict: CPU and memory.
 	Usage []drawing
+	// Versions show both versions of a check under the same requests.
+	Versions []drawing
 	// Stalls show the memory of requests that wait.
 	Stalls []drawing
 	// Calls is nil for one workload.
@@ -155,6 +157,7 @@ func newPage(r Run) (page, error) {
 		}
 	}
 	if r.Check != nil {
+		p.Versions = versionDrawings(r)
 		p.Deciding, p.Unchanged = links(r, restsOn(r)...), "All trials ran at the current requests and limits: a check does not change them."
 	}
 	var data pageData

@@ -65,6 +65,8 @@ type storedRun struct {
 	Trials []trial.Trial `json:"trials"`
 	// Extra trials tested the result of a search with other settings of the runtimes, such as a heap size.
 	Extra []trial.Trial `json:"extra_trials,omitempty"`
+	// Before has the same trials on the version before, if a check has measured that version.
+	Before []trial.Trial `json:"trials_of_version_before,omitempty"`
 	// Next is the search that a first check suggests.
 	Next *Next `json:"next,omitempty"`
 	// The search that follows a check which is no first answer.
@@ -78,7 +80,7 @@ func JSON(w io.Writer, r Run) error {
 		Simulated: r.Simulated, Machine: r.machine(), Production: r.production(), Headline: headline(r), Limits: Answers(r), Check: r.Check, Capacity: r.Capacity,
 		Saving: saving(r), Compat: newCompatField(r.Compat), Warnings: warnings(r), Notes: notes(r), File: r.File, Goal: r.Goal, Trials: r.Trials,
 		Origin: r.Origin, Extra: r.Extra, Next: r.Next, TuneCommand: r.TuneCommand,
-		Envelope: r.Envelope, Members: r.Members,
+		Envelope: r.Envelope, Members: r.Members, Before: r.Before,
 	}
 	if r.Result != nil {
 		d.Result = r.Result.Result

@@ -64,7 +64,11 @@ func scenarioCases(class, scenario string, trials []trial.Trial, r Run) []testCa
 		}
 		c := sloCase(class, m, tr)
 		c.Name = Clean(scenario) + ": " + c.Name
-		if why := sloDoubt(m, tr, trials); why != "" {
+		why := sloDoubt(m, tr, trials)
+		if c.Failure != nil && r.Check.Judgement == trial.Pass {
+			why = "the version before misses it too, or nearly"
+		}
+		if why != "" {
 			c.Output, c.Failure, c.Skipped = "", nil, &problem{Message: why}
 		}
 		cases = append(cases, c)
@@ -122,9 +126,12 @@ func checkCases(class string, c baseline.Check) []testCase {
 		}
 		cases = append(cases, one)
 	}
+	failsByChange := slices.ContainsFunc(c.Findings, func(f baseline.Finding) bool {
+		return f.Rule == baseline.Regression && f.Error
+	})
 	for _, d := range c.Differences {
 		one := testCase{Class: class + ".baseline", Name: Clean(d.ID()), Time: seconds(0), Output: Clean(d.String())}
-		if d.Worse {
+		if d.Worse && failsByChange {
 			one.Output, one.Failure = "", &problem{Message: Clean(d.String()), Type: string(baseline.Regression)}
 		}
 		cases = append(cases, one)

@@ -136,15 +136,22 @@ func (r Run) tune(why, does string) []document.Step {
 	if r.TuneCommand == "" {
 		return advice(why + `. "plimsoll tune" ` + does)
 	}
-	return command(r.TuneCommand, why+"; this "+does)
+	return command(r.TuneCommand, does+", because "+why)
 }
 
 func afterCheck(r Run) []document.Step {
 	c := r.Check
 	found := func(rule baseline.Rule) bool {
-		return slices.ContainsFunc(c.Findings, func(f baseline.Finding) bool { return f.Rule == rule })
+		return slices.ContainsFunc(c.Findings, func(f baseline.Finding) bool {
+			return f.Rule == rule && !f.Shared && (f.Error || rule != baseline.Regression)
+		})
 	}
 	switch {
+	case changeOf(r).Diff != "":
+		return []document.Step{writeBackStep(r, "writes the values with which this version has passed")}
+	case c.FailsBy(baseline.Growth):
+		return advice("find the leak, because no limit mends it; " +
+			"for a cache that fills slowly, set check.accepted_growth")
 	case c.Filling && c.Judgement != trial.Fail:
 		return advice("look for a memory leak, or watch the memory for longer")
 	case c.Judgement == trial.Inconclusive:
@@ -154,17 +161,19 @@ func afterCheck(r Run) []document.Step {
 	case found(baseline.Failed) && !blamesALimit(r):
 		return advice("find out why it failed before you ship this version")
 	case found(baseline.Failed):
-		return r.tune("do not ship this version with these limits", "looks for limits that hold")
+		return r.tune("this version must not be shipped with these limits", "looks for limits that hold")
 	case isTooSmall(r):
-		return r.tune("do not ship this version with these values", "looks for values that fit")
+		return r.tune("this version must not be shipped with these values", "looks for values that fit")
+	case found(baseline.Regression) && c.Change != nil:
+		return advice("find out what made this version worse")
 	case found(baseline.Regression):
 		return advice("find out what made this version worse. If that is intended, make this run the new baseline")
 	case found(baseline.Growth):
 		return advice("find out why it grows before you ship this version")
 	case c.Judgement == trial.Pass && slices.ContainsFunc(r.Trials, r.exceedsRequest):
-		return r.tune("it uses more CPU or memory than it requests, a risk on a full node", "corrects that")
+		return r.tune("usage above a request is a risk on a full node", "raises the requests")
 	case slices.ContainsFunc(c.Findings, func(f baseline.Finding) bool { return f.Rule == baseline.TooLarge && !f.OnlyLimit }):
-		return r.tune("usage is under half of the CPU or memory request", "lowers it")
+		return r.tune("usage is under half of the CPU or memory request", "lowers the requests")
 	case found(baseline.TooLarge) && c.Judgement == trial.Fail:
 		return advice("lower the limit, or leave out --fail-on too-large")
 	}

@@ -34,6 +34,7 @@ func ReadJSON(data []byte) (Run, error) {
 	r.File, r.Goal, r.Trials, r.Check, r.Capacity = d.File, d.Goal, d.Trials, d.Check, d.Capacity
 	r.Origin, r.Extra, r.Next, r.TuneCommand = d.Origin, d.Extra, d.Next, d.TuneCommand
 	r.Envelope, r.Members = d.Envelope, d.Members
+	r.Before = d.Before
 	if d.Result == nil {
 		r.Production = d.Production
 	} else {

@@ -13,20 +13,11 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// checkHeadline returns the verdict of a check. That of a release says whether the release fits its values.
-func checkHeadline(r Run) string {
-	switch {
-	case r.Goal.Release != nil && r.Check.Judgement == trial.Pass:
-		return "This version fits its requests and limits"
-	case r.Goal.Release != nil && r.Check.Judgement == trial.Fail && (isTooSmall(r) || blamesALimit(r)):
-		return "This version does not fit its requests and limits"
-	}
-	return named(checked, r.Check.Judgement)
-}
-
 // isTooSmall reports whether a check has found a request or a limit that is below the need.
 func isTooSmall(r Run) bool {
-	return slices.ContainsFunc(r.Check.Findings, func(f baseline.Finding) bool { return f.Rule == baseline.TooSmall })
+	return slices.ContainsFunc(r.Check.Findings, func(f baseline.Finding) bool {
+		return f.Rule == baseline.TooSmall && f.Error
+	})
 }
 
 // blamesALimit reports whether a trial has failed at or near a limit.
@@ -36,13 +27,13 @@ func blamesALimit(r Run) bool {
 	})
 }
 
-// releaseFacts returns what a version that is not deployed needs beside the deployed one, and whether it fits today's
-// values. It returns nothing if the deployed version was tested.
+// releaseFacts returns what the test of a version that is not deployed has brought along, and whether that version fits
+// today's values. It returns nothing if the deployed version was tested.
 func releaseFacts(r Run) []string {
 	if r.Goal.Release == nil {
 		return nil
 	}
-	facts := slices.Concat(throwawayFacts(*r.Goal.Release), besideDeployed(r))
+	facts := throwawayFacts(*r.Goal.Release)
 	if result, _ := r.ended(); result.Verified && !r.Goal.Release.New {
 		facts = append(facts, fitsToday(r))
 	}
@@ -57,34 +48,6 @@ func throwawayFacts(release trial.Release) (sentences []string) {
 	}
 	if names := release.Jobs; len(names) > 0 {
 		sentences = append(sentences, "Before the first trial, Plimsoll ran "+Clean(strings.Join(names, ", then "))+".")
-	}
-	return sentences
-}
-
-// besideDeployed returns a sentence for each container of which both the test and the live Pods show the usage.
-func besideDeployed(r Run) (sentences []string) {
-	tested, found := lastOf(r.Trials, func(t trial.Trial) bool { return t.Step.Soak() && passed(t) })
-	if isSame := r.Goal.Release.Manifests == "" && len(r.Goal.Release.Replaced) == 0; !found || isSame {
-		return nil
-	}
-	last, _ := lastOf(r.Trials)
-	for _, c := range r.Goal.Before {
-		var next, deployed []string
-		for _, resource := range []trial.Resource{trial.CPU, trial.Memory} {
-			l := trial.Limit{Container: c.Container, Resource: resource}
-			live, known := lists.Find(last.Observation.Live, func(use trial.LiveUse) bool {
-				return use.Limit == l && use.Kind == trial.LiveUsage
-			})
-			if used := policy.UsedIn(r.Goal, tested, l); known && used > 0 {
-				next = append(next, policy.AmountText(resource, used))
-				deployed = append(deployed, policy.AmountText(resource, float64(live.Amount)))
-			}
-		}
-		if len(next) > 0 {
-			const both = "The new version of %s used %s in the test; the deployed one uses %s."
-			sentences = append(sentences, fmt.Sprintf(both,
-				Clean(c.Container), strings.Join(next, " and "), strings.Join(deployed, " and ")))
-		}
 	}
 	return sentences
 }
@@ -108,12 +71,7 @@ func fitsToday(r Run) string {
 // manifests if apply would write nothing.
 func writeBack(r Run) document.Step {
 	release := r.Goal.Release
-	folder := release.Manifests
-	if folder == "" || folder == "-" {
-		folder = "."
-	}
-	step := document.Step{Command: r.Saved.line("apply") + " --to " + shell.Word(folder)}
-	step.Text = "writes these values into the manifests"
+	step := writeBackStep(r, "writes these values into the manifests")
 	switch {
 	case release.MayLower() || !lowersAValue(r):
 	case raisesAValue(r):
@@ -122,6 +80,15 @@ func writeBack(r Run) document.Step {
 		step = document.Step{Text: keepValues + "lower them only with production's history: tune with --prometheus-url"}
 	}
 	return step
+}
+
+// writeBackStep returns the command that edits the manifests of a release, with text as what the command does.
+func writeBackStep(r Run, text string) document.Step {
+	folder := r.Goal.Release.Manifests
+	if folder == "" || folder == "-" {
+		folder = "."
+	}
+	return document.Step{Command: r.Saved.line("apply") + " --to " + shell.Word(folder), Text: text}
 }
 
 // raisesAValue reports whether a search gives a container more than it has today.

@@ -31,6 +31,8 @@ type Run struct {
 	Trials []trial.Trial
 	// Extra trials tested the result of a search with other settings of the runtimes.
 	Extra []trial.Trial
+	// Before has the same trials on the version before, if a check has measured that version.
+	Before []trial.Trial
 	// Result is the step that ended the search; nil: not ended, or a check.
 	Result *trial.Step
 	// Check is nil for a search.

@@ -30,6 +30,9 @@ func headline(r Run) string {
 	if len(buts) == 0 {
 		return outcomeText(r)
 	}
+	if strings.Contains(outcomeText(r), ", but this version") {
+		return outcomeText(r) + "; " + strings.Join(buts, ", and ")
+	}
 	return outcomeText(r) + ", but " + strings.Join(buts, ", and ")
 }
 
@@ -169,12 +172,14 @@ func caveats(r Run) (all []caveat) {
 	add(r.searches() && result.Outcome != trial.Derived, "they may be larger than needed", "")
 	if c := r.Check; c != nil {
 		add(c.Unseen != "", "a regression could have gone unseen", "")
+		add(len(changeOf(r).ChangedKeys) > 0, "its scenario file has changed", "")
 	}
 	if c := r.Capacity; c != nil {
 		add(c.FailedIn > 0, "that rate also failed once", fmt.Sprintf("The same rate failed in trial %d, so leave room below it.", c.FailedIn))
 	}
 	add(r.File.Workload.MaySwap, "the container may have used swap", "")
-	add(grows(true, trial.Grows), "memory still grows", "")
+	isJudged := r.Check != nil && soak.Step.Settle != nil && soak.Step.Settle.Leaks // its findings have the leaks
+	add(grows(true, trial.Grows) && !isJudged, "memory still grows", "")
 	add(grows(false, trial.Grows), "the service got slower during the soak", "")
 	add(grows(true, trial.Unclear) && !grows(true, trial.Grows) && soak.Step.PlateauIn == 0, "a memory leak is not ruled out",
 		"The soak was too short to tell: "+longer+".")

@@ -80,6 +80,10 @@ func what(g trial.Goal, s trial.Step) string {
 		return units.Count(s.Replicas, "Pod") + " at " + units.Rate(s.Rate)
 	case s.Replicas > 0 && s.Rate > 0:
 		return envelopeStep(g, s)
+	case s.Purpose == trial.LiveData:
+		return "soak that looks for a leak"
+	case s.Purpose == trial.Begin && s.Whole && g.Earlier == nil && g.Release != nil:
+		return "soak at today's limits"
 	case s.Purpose == trial.Begin && s.Whole:
 		return "soak at the limits found earlier"
 	case s.Purpose == trial.Begin && g.AllAtMax(s.Settings):

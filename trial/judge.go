@@ -28,7 +28,7 @@ import (
 // A failure on a machine whose CPUs others took is inconclusive.
 func Judge(goal Goal, step Step, o Observation) Verdict {
 	j := newJudging(goal, step, o)
-	if step.Soak() && o.Job == nil {
+	if (step.Soak() || step.looksForLeaks()) && o.Job == nil {
 		j.growth = growthOf(goal, step, o, j.margins)
 	}
 	v := j.excused(j.verdict())
@@ -154,7 +154,7 @@ func (j *judging) thrashed() (Verdict, bool) {
 // doubted ignores that a trial was short if it ended early because it was lost.
 func (j *judging) doubted() (Verdict, bool) {
 	for _, d := range j.o.Invalid {
-		if d.Kind == LittleCPU || d.Kind == LittleLoad {
+		if d.Kind == LittleCPU || d.Kind == LittleLoad || (d.Kind == GeneratorBound && j.repliesAreWrong()) {
 			continue
 		}
 		if d.Kind == TooShort && !j.o.Complete {

@@ -19,7 +19,9 @@ func Lost(goal Goal, step Step, soFar Observation) (why string, killed bool) {
 			return v.Why, true
 		}
 	}
-	_, why = j.lost()
+	if !step.ToTheEnd {
+		_, why = j.lost()
+	}
 	return why, false
 }
 

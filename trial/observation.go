@@ -350,7 +350,7 @@ type ContainerSecond struct {
 	Memory    *scenarios.Bytes `json:"working_set_bytes"`
 	// Anonymous is memory without files; nil: not known.
 	Anonymous *scenarios.Bytes `json:"anonymous_bytes,omitempty"`
-	// LiveData is what a JVM's heap held after a full collection that ended in this second. Only for Step.CollectedHeaps.
+	// LiveData is what a heap held after a full collection that ended in this second. Only for Step.CollectedHeaps.
 	LiveData *scenarios.Bytes `json:"live_data_bytes,omitempty"`
 	// OOMKills and Restarts since the trial began.
 	OOMKills *int64 `json:"oom_kills"`

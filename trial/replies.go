@@ -47,6 +47,13 @@ func (j *judging) refused(forgiven float64) (why, fix string) {
 	return fmt.Sprintf("no limit explains the replies to %s", worst.kind), fix
 }
 
+// repliesAreWrong reports whether no request was ok, and most got a reply with a wrong status. Neither a busy machine
+// nor a late load generator explains that.
+func (j *judging) repliesAreWrong() bool {
+	l := j.o.Load
+	return l != nil && l.Outcomes["ok"] == 0 && 2*l.Outcomes["unexpected_status"] > l.Hits
+}
+
 // refusals of one kind of hit: their sum, and the most frequent status.
 type refusals struct {
 	kind    KindLoad
@@ -85,8 +92,14 @@ func forgiven(s scenarios.SLO) float64 {
 func Advice(status int) string {
 	switch {
 	case status == 401 || status == 403 || status == 7 || status == 16:
-		return "The service requires authentication. Give it a test user's token: with --header-from in tune and check, " +
-			"or in traffic.headers. traffic.login gets a fresh one."
+		advice := "The service requires authentication. Give it a test user's token: " +
+			"with --header-from in tune and check, or in traffic.headers. traffic.login gets a fresh one."
+		if status == 403 {
+			advice += " A write may also lack its CSRF token, or an Origin header."
+		}
+		return advice
+	case status == 419: // Laravel
+		return "The service refuses the CSRF token. Save the token in an earlier step of a visit, and send it back."
 	case status == 404 || status == 410 || status == 5:
 		return "There is no such page or object. Correct the path or the data of this request, or workload.port in the scenario file."
 	case status == 405 || status == 12 || status == 501:
@@ -115,7 +128,8 @@ func ErrorPageAdvice(page string) string {
 	switch page {
 	case scenarios.LoginPage:
 		return "The service shows its log-in page, so the user is not logged in. Add or correct the log-in, " +
-			"and check its password. If you mean to load that page, set expect.login_page to true."
+			"and check its password, or renew the Cookie header. " +
+			"If you mean to load that page, set expect.login_page to true."
 	case scenarios.GraphQLErrors:
 		return "The reply has GraphQL errors. Correct the query or its variables, or look at the service's log. " +
 			"If such errors are normal, set expect.graphql_errors to true."

@@ -49,6 +49,8 @@ type Result struct {
 	OnlyTested bool `json:"covers_only_tested_traffic,omitempty"`
 	// Unsettled is what still changed when the last soak ended, so that no memory is lowered.
 	Unsettled []Unsettled `json:"unsettled,omitempty"`
+	// Leak is absent unless the search has ended because that memory leaks.
+	Leak *Unsettled `json:"leak,omitempty"`
 	// Startup, Recovery and ScaleOut are what the confirming trials showed; nil: not measured.
 	Startup  *Startup  `json:"startup,omitempty"`
 	Recovery *Recovery `json:"recovery,omitempty"`

@@ -18,6 +18,10 @@ type Settle struct {
 	// Sizing: memory values will be derived from the trial, so it has to show the level at which memory stays. Otherwise the limits are
 	// given, and it goes on only while memory is about to reach one.
 	Sizing bool `json:"sizing,omitempty"`
+	// Leaks is true if the trial goes on for as long as it may yet show a leak.
+	Leaks bool `json:"looks_for_leaks,omitempty"`
+	// HeapsFollow is true if a later trial looks for the leaks of each container whose heap hides them.
+	HeapsFollow bool `json:"heaps_follow,omitempty"`
 }
 
 // Unsettled is a figure that was still changing at the end of a trial.
@@ -30,7 +34,7 @@ type Unsettled struct {
 	PerHour float64 `json:"per_hour"`
 	// Steady is false if the figure only varied too much to rule growth out.
 	Steady bool `json:"steady"`
-	// LiveData: the figure is what a JVM's heap held after full collections. Then Limit is as much as that heap holds well.
+	// LiveData: the figure is what a heap held after full collections. Then Limit is as much as that heap holds well.
 	LiveData bool `json:"live_data,omitempty"`
 	// InHeap is set only by earlier versions: the memory looked flat, but data may have grown inside a JVM's heap.
 	InHeap bool `json:"may_grow_in_heap,omitempty"`
@@ -99,7 +103,12 @@ func GoesOn(goal Goal, step Step, soFar Observation) (why string, settled bool) 
 		return goal.Application.goesOn(step, soFar)
 	}
 	all := UnsettledIn(goal, step, soFar)
-	if len(all) == 0 || slices.ContainsFunc(all, func(u Unsettled) bool { return u.Outgrows(goal, step) || u.IsNewLeak(step, soFar.Window) }) {
+	ends := func(u Unsettled) bool {
+		_, stopsSearch := goal.LeakInSearch(step, soFar)
+		return stopsSearch || (step.looksForLeaks() && goal.IsLeak(u)) ||
+			u.Outgrows(goal, step) || u.IsNewLeak(step, soFar.Window)
+	}
+	if len(all) == 0 || slices.ContainsFunc(all, ends) {
 		return "", len(all) == 0
 	}
 	first := all[0]
@@ -121,6 +130,7 @@ func (u Unsettled) Outgrows(goal Goal, step Step) bool {
 }
 
 // IsNewLeak is true if memory grows steadily, faster than a baseline allows, and after more time than a service needs to warm up.
+// It serves the steps that have GrowthAllowed. Goal.IsLeak judges all others.
 func (u Unsettled) IsNewLeak(step Step, after time.Duration) bool {
 	return u.Steady && step.growsFaster(u) && after >= leastSoak
 }
@@ -159,6 +169,9 @@ func UnsettledIn(goal Goal, step Step, o Observation) (all []Unsettled) {
 
 // sizes is true if memory values will be derived from the step.
 func (s Step) sizes() bool { return s.Settle != nil && s.Settle.Sizing }
+
+// looksForLeaks reports whether the step goes on for as long as it may yet show a leak.
+func (s Step) looksForLeaks() bool { return s.Settle != nil && s.Settle.Leaks }
 
 // AboutToFill returns memory that was about to reach its limit when a trial ended. Nothing passes beside it.
 func (g Goal) AboutToFill(t Trial) (_ Unsettled, found bool) {

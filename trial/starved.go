@@ -66,6 +66,7 @@ func cpuWait(c ContainerUse, o Observation) *float64 {
 func (j *judging) excused(v Verdict) Verdict {
 	why, waited := j.o.starved()
 	own := slices.Contains([]Mode{OOM, OOMStart, ChildOOM, Crashed, MemoryHigh}, v.Mode) ||
+		j.repliesAreWrong() ||
 		slices.ContainsFunc(j.near, func(n nearLimit) bool { return n.mode == CPUPegged || n.mode == Thrashing }) ||
 		v.Culprit != nil && (!waited || j.step.Purpose == Probe)
 	switch {

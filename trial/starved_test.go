@@ -50,6 +50,19 @@ func TestAFullMachineExcusesOnlyFailuresThatItExplains(t *testing.T) {
 	}
 }
 
+func TestABusyMachineExcusesNoWrongReplies(t *testing.T) {
+	goal, step, o := plainTrial()
+	goal.SLOs["short"] = []scenarios.SLO{{Metric: metric.ErrorRatio, Value: 0.01, Text: "errors <= 1%"}}
+	o.Containers[0].MachineCPU = new(1.99)
+	o.Invalid = []Doubt{{GeneratorBound, "the generator was late"}}
+	for outcome, want := range map[string]Judgement{"unexpected_status": Fail, "timeout": Inconclusive} {
+		o.Load.Outcomes = map[string]int64{outcome: o.Load.Hits}
+		if v := Judge(goal, step, o); v.Judgement != want {
+			t.Errorf("%s: %s: %s", outcome, v.Judgement, v.Why)
+		}
+	}
+}
+
 func TestThrashingFailsAlthoughTheGeneratorWasLate(t *testing.T) {
 	goal, step, o := plainTrial()
 	o.Invalid = []Doubt{{GeneratorBound, "the generator was late"}}

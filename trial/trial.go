@@ -30,18 +30,19 @@ type Trial struct {
 type Purpose string
 
 const (
-	Begin    Purpose = "begin"    // the first settings: ample limits, unless the file asks for others
-	Probe    Purpose = "probe"    // one limit is lowered
-	Room     Purpose = "room"     // a soak that measures and confirms nothing: with ample limits, or to read live data
-	Validate Purpose = "validate" // the short scenario of a check, at the limits in force
-	Confirm  Purpose = "confirm"  // the soak on fresh replicas at the values to be printed
-	Rate     Purpose = "rate"     // the load of a capacity test: one rate
-	Hold     Purpose = "hold"     // a rate just below those that fail, for longer
-	Boost    Purpose = "boost"    // a start with more CPU
-	Shape    Purpose = "scenario" // another scenario of the file, at the values to be printed or in force
-	Quota    Purpose = "quota"    // the soak with the CPU requests as limits, as on a full node
-	Burst    Purpose = "burst"    // a short burst, from which the workload has to recover
-	Scaling  Purpose = "scaling"  // the load that a Pod has before an HPA's new Pod is Ready
+	Begin    Purpose = "begin"     // the first settings: ample limits, unless the file asks for others
+	Probe    Purpose = "probe"     // one limit is lowered
+	Room     Purpose = "room"      // a soak that measures and confirms nothing: with ample limits, or to read live data
+	Validate Purpose = "validate"  // the short scenario of a check, at the limits in force
+	Confirm  Purpose = "confirm"   // the soak on fresh replicas at the values to be printed
+	Rate     Purpose = "rate"      // the load of a capacity test: one rate
+	Hold     Purpose = "hold"      // a rate just below those that fail, for longer
+	Boost    Purpose = "boost"     // a start with more CPU
+	Shape    Purpose = "scenario"  // another scenario of the file, at the values to be printed or in force
+	Quota    Purpose = "quota"     // the soak with the CPU requests as limits, as on a full node
+	Burst    Purpose = "burst"     // a short burst, from which the workload has to recover
+	LiveData Purpose = "live_data" // the soak of a check in which heaps are made to collect, to show a leak
+	Scaling  Purpose = "scaling"   // the load that a Pod has before an HPA's new Pod is Ready
 )
 
 // Step is one trial to run, or the end of the search if Result is set.
@@ -64,6 +65,7 @@ type Step struct {
 	// KnownLevels names those of them whose request production sets. Nor does it go on for growth that can't reach it.
 	KnownLevels []string `json:"known_levels,omitempty"`
 	// GrowthAllowed is how fast the memory of a container may grow before it is worse than in a baseline, in bytes an hour.
+	// Plimsoll's own checks set Settle.Leaks instead.
 	GrowthAllowed map[string]float64 `json:"growth_allowed_bytes_per_hour,omitempty"`
 	// PlateauIn is the number of the trial that has shown where memory settles, so that this soak need not; 0: none has.
 	PlateauIn int `json:"plateau_in_trial,omitempty"`
@@ -81,7 +83,8 @@ type Step struct {
 	Fresh bool `json:"fresh_replicas"`
 	// FullHeaps names the containers in which a JVM, if there is one, touches its whole heap at the start. Other programs run as always.
 	FullHeaps []string `json:"full_heaps,omitempty"`
-	// CollectedHeaps names those in which a JVM is made to collect all its garbage now and then, so that its live data can be read.
+	// CollectedHeaps names those in which a JVM or Node.js is made to collect all its garbage now and then,
+	// so that its live data can be read.
 	CollectedHeaps []string `json:"collected_heaps,omitempty"`
 	// PileUp is the most requests that are sent at once after a load that passed, to measure their memory; 0: none.
 	PileUp int `json:"pile_up_requests,omitempty"`
@@ -89,6 +92,8 @@ type Step struct {
 	TightHeaps []string `json:"tight_heaps,omitempty"`
 	// Whole marks the soak at values that may be printed.
 	Whole bool `json:"run_whole"`
+	// ToTheEnd is true if the load goes on although an SLO is lost, so that the trial can be compared with another.
+	ToTheEnd bool `json:"to_the_end,omitempty"`
 	// KilledBefore names the containers that got a SIGKILL without a known cause in the trial before, at the same memory limit.
 	KilledBefore []string `json:"killed_before,omitempty"`
 	// Parts has the step of each workload in the search of an application. One that is Beside tries nothing: it serves the others.

@@ -80,7 +80,7 @@ func (s *search) next() trial.Step {
 	}
 	short := trial.Step{Purpose: trial.Validate, Settings: s.firstPass.Step.Settings, Scenario: s.goal.Tuning.Probe, Fresh: true,
 		Reason: "the soak passes at the limits found earlier; does the short scenario?"}
-	if s.firstPass.Step.Soak() && s.passed(short) == nil && s.fitsBudget(short, false) {
+	if s.goal.Earlier != nil && s.firstPass.Step.Soak() && s.passed(short) == nil && s.fitsBudget(short, false) {
 		return short
 	}
 	probe := trial.Step{Purpose: trial.Probe, Scenario: s.goal.Tuning.Probe}

@@ -107,7 +107,7 @@ func (s *search) readBegin(t *trial.Trial) {
 	s.firstPass = t
 	for _, searched := range s.goal.Limits {
 		l := s.newLimit(searched)
-		if t.Step.Soak() && !policy.LimitStays(s.goal, l.facts) {
+		if t.Step.Soak() && s.goal.Earlier != nil && !policy.LimitStays(s.goal, l.facts) {
 			l.adopt(s.goal.Earlier, t)
 		}
 		s.limits = append(s.limits, l)

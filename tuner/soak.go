@@ -22,6 +22,8 @@ type soaks struct {
 	filling *limit
 	// growing: the last one had not settled, and no more memory is worth a soak.
 	growing bool
+	// leak is what has leaked in the last one. It is nil unless the search ends for that.
+	leak *trial.Unsettled
 
 	failed      int
 	unexplained int  // in a row, with no limit near
@@ -39,7 +41,13 @@ func (s *search) readSoak(t *trial.Trial) {
 			s.readLevel(ample, t)
 		}
 	}
+	leak, leaks := s.goal.LeakInSearch(t.Step, t.Observation)
+	k.leak = nil
 	switch {
+	case leaks:
+		k.unsettled = []trial.Unsettled{leak}
+		k.leak = &leak
+		k.growing = true
 	case len(t.Step.TightHeaps) > 0: // an earlier version ran it, and not as production does
 	case t.Step.Purpose == trial.Room && k.unexplained > 1:
 		if k.unexplained, k.ampleFailed = 0, !passed; passed {
@@ -88,7 +96,7 @@ func (s *search) soak() (step trial.Step, open bool) {
 	step = s.step(trial.Confirm, s.goal.Tuning.Confirm, "a soak on fresh replicas at exactly "+s.textOf(settings))
 	step.Settings, step.Whole = settings, true
 	switch fits := s.fitsBudget(step, false); {
-	case k.growing && fits && s.hasMoreTime(k.last):
+	case k.growing && k.leak == nil && fits && s.hasMoreTime(k.last):
 		step = k.last.Step
 		step.Times, step.Reason = 0, "the last soak ended before the service had settled: once more, with more time"
 		return step, true

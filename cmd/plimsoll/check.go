@@ -26,20 +26,19 @@ With deploy/NAME (also sts, ds, rollout) it runs one short load test (a trial) o
 The trial takes about a minute, and longer at low rates. Give --path and --rate for realistic traffic.
 The copy uses the workload's real database (docs/safety.md).
 
-With only a scenario file, or with --baseline, it runs every scenario. --baseline, a saved run of an earlier check or tune,
-shows what got worse since. For a local or Docker service, --before measures the version before your change if no baseline fits.
+A new version gets the same requests as the version before, and fails only for what it changes (docs/releases.md).
+With only a scenario file, it runs every scenario. --baseline, a saved run of an earlier check or tune, shows what got
+worse since. After a long trial at a constant rate (a soak), it warns if memory or response times kept growing.
 
-After a long trial at a constant rate (a soak), it warns if memory or response times kept growing.
-
-Exit codes: 0 passed · 1 an SLO was missed, a limit was used up, a container was killed, or a measurement is
-clearly worse than in the baseline · 3 it could not be measured or compared, memory is about to run out, or
-production needs more than the test.`,
+Exit codes: 0 passed · 1 an SLO was missed, a limit was used up, a container was killed, memory leaks, or a
+measurement is clearly worse than in the baseline · 3 it could not be measured or compared, memory is about to run
+out, or production needs more than the test.`,
 		Example: `  plimsoll check deploy/web                                          a quick test
   plimsoll check deploy/web --path /orders --rate 300/s              with a realistic path
   plimsoll check k8s/ --set-image app=shop/web:2                     does the next release fit its values?
+  plimsoll check k8s/ --before ../main --diff values.diff            what does my branch change?
   plimsoll check -f scenarios.yaml                                   make a baseline
-  plimsoll check -f scenarios.yaml --baseline baseline.json          the stage before production
-  plimsoll check -f scenarios.yaml --before ../main/scenarios.yaml   is my branch slower than main?`,
+  plimsoll check -f scenarios.yaml --baseline baseline.json          the stage before production`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := o.complete(&config.Config); err != nil {
@@ -52,10 +51,17 @@ production needs more than the test.`,
 	}
 	f := c.Flags()
 	f.StringVar(&config.Baseline, "baseline", "", "compare with this `run` of check or tune (its folder, report.json or run.plimsoll)")
-	f.StringVar(&config.Before, "before", "", "scenario `file` of a local or Docker service before your change; tested to confirm a regression, or if no --baseline fits")
+	f.StringVar(&config.Before, "before", "",
+		"the `checkout` of the version before your change, or its scenario file; "+
+			"none judges a release alone (default for a release: the deployed version)")
+	f.StringArrayVar(&config.BeforeImages, "before-image", nil,
+		"the `image` of the version before, written as CONTAINER=IMAGE; can be repeated")
+	f.StringVar(&config.Diff, "diff", "",
+		"if a release needs higher values, search for them, and write the diff of its manifests to this `file`")
 	f.StringSliceVar(&failOn, "fail-on", nil, "also fail on these `findings`: too-large (a CPU or memory setting is more than twice the peak usage)")
 	f.BoolVar(&config.OtherMachine, "allow-other-machine", false, "compare even if the reports were measured on different kinds of machine")
-	f.DurationVar(&config.MaxTime, "max-time", 0, "time limit for all trials (default per workload: 10m, or more for long scenarios; for a Job, tuning.budget.time)")
+	f.DurationVar(&config.MaxTime, "max-time", 0, "time limit for all trials (default per workload: 10m, "+
+		"14m for a new version, or more for long scenarios; for a Job, tuning.budget.time)")
 	registerMaxDuration(c.Flags(), &config.Config)
 	o.register(c, &config.Config, checkFormats())
 	a.takeFleets(c, &o, &config.Config, func(ctx context.Context, which fleet.Config, listen event.Listener) (*fleet.Result, error) {
@@ -74,7 +80,6 @@ production needs more than the test.`,
 		return nil
 	})
 	o.registerHeaders(c.Flags())
-	c.MarkFlagsMutuallyExclusive("header-from", "before")
 	shortenHelp(c, "file", "path", "rate", "slo", "output", "max-time", "set-image", "baseline", "before", "dry-run",
 		"yes")
 	a.oldClusterFlags(c, &config.Config)

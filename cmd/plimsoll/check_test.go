@@ -17,7 +17,13 @@ import (
 // changedModel writes the simulated scenario file with something replaced.
 func changedModel(t *testing.T, old, changed string) string {
 	t.Helper()
-	text, err := os.ReadFile("testdata/simulated.yaml")
+	return changedFile(t, "testdata/simulated.yaml", old, changed)
+}
+
+// changedFile returns the path of a copy of the scenario file in which changed replaces old.
+func changedFile(t *testing.T, file, old, changed string) string {
+	t.Helper()
+	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -83,6 +89,7 @@ func TestCheckComparesWithTheVersionBefore(t *testing.T) {
 		t.Fatalf("%+v", got)
 	}
 	slow, other := changedModel(t, "cpu_per_hit: 1.3ms", "cpu_per_hit: 1.7ms"), changedModel(t, "rate: 200/s", "rate: 150/s")
+	strict := changedFile(t, slow, "\nslos:", "\ncheck: {fail_on_change: true}\nslos:")
 	for name, c := range map[string]struct {
 		file, before, baseline string
 		code                   int
@@ -91,10 +98,10 @@ func TestCheckComparesWithTheVersionBefore(t *testing.T) {
 	}{
 		"the baseline fits, nothing changed":       {good, good, baseline, 0, false, "nothing got worse"},
 		"no baseline, nothing changed":             {good, good, "none.json", 0, true, "nothing got worse"},
-		"no baseline, worse":                       {slow, good, "none.json", 1, true, "1.7 ms  +30.8% worse"},
-		"the baseline says worse, and so it is":    {slow, good, baseline, 1, true, "1.7 ms  +30.8% worse"},
+		"no baseline, worse":                       {slow, good, "none.json", 0, true, "1.7 ms  +30.8% worse"},
+		"the baseline says worse, and so it is":    {strict, good, baseline, 1, true, "1.7 ms  +30.8% worse"},
 		"the baseline says worse, but both are so": {slow, slow, baseline, 0, true, "nothing got worse"},
-		"another load":                             {other, good, baseline, 0, false, "the version before has another load"},
+		"another load":                             {other, good, baseline, 0, true, "version before in scenarios;"},
 		"no such file":                             {good, "none.yaml", baseline, 2, false, "--before: scenario file: open none.yaml"},
 	} {
 		t.Run(name, func(t *testing.T) {

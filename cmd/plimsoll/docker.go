@@ -34,12 +34,13 @@ func takeDocker(c *cobra.Command, config *session.Config) {
 	f.StringSliceVar(&config.Docker.Without, "without", nil, "with a Compose file: do not start these `services`")
 	f.StringSliceVar(&config.Docker.Empty, "empty", nil, "with a Compose file: mounted `folders` or external volumes that start empty, instead of as a copy")
 	if f.Lookup("file") == nil {
-		registerFiles(f, config, "a Compose `file`; can be repeated")
+		registerFiles(f, config, "a Compose `file`, which can be repeated; with --ci, the scenario file of the job")
 	}
 	c.RunE = func(c *cobra.Command, args []string) error {
 		flags.Entry, _ = f.GetString("entry") // it exists
 		flags.Has = f.Changed
-		flags.IsInit = c.Name() == "init"
+		isStage := f.Changed("ci") && !f.Changed("weekly") // which reads a scenario file, as a test does
+		flags.IsInit = c.Name() == "init" && !isStage
 		flags.IsCommand = c.ArgsLenAtDash() == 0
 		if err := flags.Choose(args, config); err != nil {
 			return usage(err)

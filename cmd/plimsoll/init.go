@@ -13,6 +13,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/ci"
 	"github.com/plimsoll/plimsoll/internal/input/recorded"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/arguments"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
@@ -46,8 +47,8 @@ Name what to test:
 
 With --ci it writes a pipeline that load-tests each pull request, and comments on it.
 With MANIFESTS or deploy/NAME, the pipeline tests the release in a cluster, and shows
-the diff to commit if the release does not fit its values. Without them, it tests the
-local service of scenarios.yaml. After -- comes the command that builds the service.
+the diff to commit if the change needs higher values. Without them, it tests the
+local service of scenarios.yaml, or of -f. After -- comes the command that builds it.
 With --kind, the pipeline starts its own cluster on the runner, and also tests forks.
 The pipeline downloads this release of Plimsoll. If you built
 Plimsoll yourself, the pipeline builds the same commit from --install-from.
@@ -198,6 +199,19 @@ func wayBack(file string) string {
 	return filepath.ToSlash(way)
 }
 
+// withFrom returns the values of --with for the key workload.with of a file, whose paths start at the file's folder.
+func withFrom(file string, values []string) []string {
+	way := wayBack(file)
+	return lists.Map(values, func(value string) string {
+		info, err := os.Stat(value)
+		isName := err != nil || (info.IsDir() && !strings.Contains(value, "/")) // a folder may be named like a workload
+		if isName || way == "" || filepath.IsAbs(value) {
+			return value
+		}
+		return filepath.ToSlash(filepath.Join(way, value))
+	})
+}
+
 // initText passes the URL, or the path of a probe, through clean.
 func (a *app) initText(ctx context.Context, config session.Config, isCommand bool, args []string, out string,
 	clean func(string) string) ([]byte, error) {
@@ -213,6 +227,7 @@ func (a *app) initText(ctx context.Context, config session.Config, isCommand boo
 		return scenarios.InitURL(clean(args[0])), nil
 	case len(args) == 1 && strings.Contains(args[0], "/"):
 		w, g, err := config.Cluster.Describe(ctx, args[0])
+		w.With = withFrom(out, config.Release.With)
 		if g.Path = clean(g.Path); err != nil || config.Prometheus.URL == "" {
 			return scenarios.InitObject(w, g), err
 		}

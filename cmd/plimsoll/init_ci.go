@@ -41,9 +41,25 @@ func (a *app) initWeekly(host, from string, c session.Config, args []string) ([]
 	return a.initPipeline(host, from, func(i ci.Install) ([]byte, bool) { return ci.Weekly(host, i, scan) })
 }
 
-// initStage is the pipeline that load-tests each change. build is the command that builds the service.
-func (a *app) initStage(host, from string, build []string) ([]byte, error) {
-	return a.initPipeline(host, from, func(i ci.Install) ([]byte, bool) { return ci.Stage(host, i, shellLine(build)) })
+// initStage returns the pipeline that load-tests each change on the runner.
+func (a *app) initStage(o stageOptions, s ci.Service) ([]byte, error) {
+	if err := s.Check(); err != nil {
+		return nil, usage(err)
+	}
+	write := func(i ci.Install) ([]byte, bool) { return ci.Stage(o.Host, i, s) }
+	text, err := a.initPipeline(o.Host, o.InstallFrom, write)
+	if err == nil {
+		a.sayWhichJobsBlock(o.Host)
+	}
+	return text, err
+}
+
+// sayWhichJobsBlock warns users of GitLab that the stage changes which of their own jobs can block a merge.
+func (a *app) sayWhichJobsBlock(host string) {
+	if host == "gitlab" {
+		a.notice("Merge requests get a pipeline of their own, and only its jobs block a merge. Your jobs without " +
+			"\"rules\" or \"only\" join it. Make sure that your other tests run for merge requests too.")
+	}
 }
 
 // initPipeline is a pipeline's file that installs this version of Plimsoll. from is --install-from.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/release"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
 )
 
 var errAllowNeedsClusterStage = errors.New("--allow is for a pipeline that tests in a cluster; " +
@@ -35,6 +37,9 @@ type stageOptions struct {
 // local service. build are the last arguments, which follow "--".
 func (a *app) initAnyStage(ctx context.Context, o stageOptions, c session.Config, args, build []string,
 ) ([]byte, error) {
+	if c.File == "" { // init has left the values of -f among the Compose files
+		_, c.File, _ = subject.ChooseDocker("", c.Docker.Files)
+	}
 	if !c.Release.Given() && c.Object == "" {
 		if len(c.Cluster.Allow) > 0 {
 			return nil, usage(errAllowNeedsClusterStage)
@@ -42,7 +47,7 @@ func (a *app) initAnyStage(ctx context.Context, o stageOptions, c session.Config
 		if o.Kind {
 			return nil, usage(errKindNeedsClusterStage)
 		}
-		return a.initStage(o.Host, o.InstallFrom, args)
+		return a.initStage(o, ci.Service{File: cmp.Or(c.File, subject.DefaultFile), Build: shellLine(args)})
 	}
 	if o.Kind && *c.Cluster.Kubectl.Context != "" {
 		return nil, usage(errors.New("with --kind the pipeline starts a cluster of its own; leave out --context"))
@@ -56,6 +61,7 @@ func (a *app) initAnyStage(ctx context.Context, o stageOptions, c session.Config
 	text, err := a.initPipeline(o.Host, o.InstallFrom, write)
 	if err == nil {
 		a.sayWhatStageLacks(r)
+		a.sayWhichJobsBlock(o.Host)
 	}
 	return text, err
 }

@@ -41,7 +41,7 @@ func TestInitWritesTheStageForACluster(t *testing.T) {
 			t.Fatalf("%s: %v, %+v", host, err, got)
 		}
 		for _, part := range append(want, `BUILD: "make push"`, "set -- . deploy/api", "--allow migration",
-			"own image") {
+			"own image", "limits-api:", "--before-image") {
 			if !strings.Contains(got.Out, part) {
 				t.Errorf("%s: the pipeline lacks %q", host, part)
 			}
@@ -84,5 +84,33 @@ func TestInitRefusesAStageThatCannotWork(t *testing.T) {
 		if got.Code != 2 || !strings.Contains(got.Err, want) {
 			t.Errorf("%q: got %+v, want exit code 2 and %q", args, got, want)
 		}
+	}
+}
+
+func TestTheStageForAClusterTakesAScenarioFile(t *testing.T) {
+	inServiceFolder(t)
+	got := plimsoll(t, nil, "init", "--ci", "github", "api.yaml", "-f", "shop/api.plimsoll.yaml")
+	for _, part := range []string{"\n  limits-shop-api:", "traffic=shop/api.plimsoll.yaml\n"} {
+		if !strings.Contains(got.Out, part) {
+			t.Fatalf("the pipeline lacks %q: %+v", part, got)
+		}
+	}
+}
+
+func TestTheStageOnTheRunnerTakesAScenarioFile(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if got := plimsoll(t, nil, "init", "-o", "api/scenarios.yaml", "--", "./api"); got.Code != 0 {
+		t.Fatalf("got %+v", got)
+	}
+	got := plimsoll(t, nil, "init", "--ci", "gitlab", "-f", "api/scenarios.yaml", "--", "make", "api")
+	for _, part := range []string{"\nlimits-api:", "traffic=api/scenarios.yaml\n", "plimsoll-baseline-api"} {
+		if !strings.Contains(got.Out, part) || !strings.Contains(got.Err, "only its jobs block a merge") {
+			t.Fatalf("the pipeline lacks %q: %+v", part, got)
+		}
+	}
+	t.Chdir("api")
+	got = plimsoll(t, nil, "init", "--ci", "gitlab", "-f", "../api/scenarios.yaml")
+	if got.Code != 2 || !strings.Contains(got.Err, "within the repository") {
+		t.Errorf("a file outside of the repository: got %+v", got)
 	}
 }

@@ -23,6 +23,7 @@ func (a *app) initWorker(ctx context.Context, config session.Config, kind string
 		if err != nil {
 			return err
 		}
+		w.With = withFrom(out, config.Release.With)
 		text, guess = scenarios.InitObject(w, g), g.Worker
 	}
 	text, err := scenarios.InitWorker(text, guess)

@@ -60,6 +60,7 @@ func (a *app) formats(helmPath string) map[string]format {
 		"json": reports.JSON, "markdown": reports.Markdown, "html": reports.HTML, "junit": reports.JUnit, "openmetrics": reports.OpenMetrics,
 		"compose": reports.Compose, "patch": reports.Patch, "kubectl": writeCommand, "kustomize": reports.Kustomize,
 		"helm-values":      func(w io.Writer, r reports.Run) error { return reports.HelmValues(w, r, helmPath) },
+		"comment":          reports.Comment,
 		"load-performance": reports.GitLabLoad,
 		"annotations": func(w io.Writer, r reports.Run) error {
 			return reports.GitLabAnnotations(w, r, a.jobLink(filepath.Join(a.runDir, reportdir.PageName)))
@@ -170,6 +171,14 @@ func (a *app) deliver(run reports.Run, o outputs, save func(folder string, run r
 		fmt.Fprintf(to, "Report: %s\n", filepath.Join(a.runDir, reportdir.PageName))
 	}
 	return errors.Join(append(all, a.tellGitHub(run, o.Annotate))...)
+}
+
+// commentOnError writes the file of the format comment, if one is asked for, for a run that err has ended before its
+// first trial. The author of a pull request would otherwise have to find the cause in the log of the job.
+func (o outputs) commentOnError(err error) error {
+	isOther := func(given string) bool { return err == nil || !strings.HasPrefix(given, "comment=") }
+	return writeFiles(slices.DeleteFunc(slices.Clone(o.Given), isOther), textOf(err),
+		map[string]func(io.Writer, string) error{"comment": reports.CommentOnError})
 }
 
 // stdout is the format for standard output.

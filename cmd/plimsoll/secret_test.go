@@ -110,7 +110,7 @@ func TestSecretReachesNoOutputOfACheck(t *testing.T) {
 			}
 			want := 7 + len(checkFormats()) // the log and two reports in two places, the summary and every format
 			if c.code == 3 {
-				want = 0 // it ran nothing
+				want = 1 // it ran nothing, and the comment says why
 			}
 			if n := holdsNoSecret(t, got, reports); n != want {
 				t.Errorf("%d files were written, want %d", n, want)

@@ -88,7 +88,10 @@ func (a *app) runSession(o *sessionOptions, c *session.Config, run func(event.Li
 	if result == nil {
 		o.servers.Close(nil)
 		if next := (reports.Saved{Resume: a.resumeLine}).NextText(subject.LackOf(err)); next != "" {
-			return fault.WithRemedy(err, fault.Remedy{Text: "\n" + next})
+			err = fault.WithRemedy(err, fault.Remedy{Text: "\n" + next})
+		}
+		if unwritten := o.outputs.commentOnError(err); unwritten != nil {
+			return errors.Join(err, unwritten)
 		}
 		return err
 	}

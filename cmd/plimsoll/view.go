@@ -67,7 +67,7 @@ func (v *view) listen(e event.Event) error {
 func (v *view) begin(e event.Began) {
 	r, name := e.Report, reports.Clean(e.Report.File.Workload.Name)
 	v.goal, v.ended = r.Goal, 0
-	if address := v.servers.URL(); address != "" && !e.Before {
+	if address := v.servers.URL(); address != "" {
 		v.app.notice("live report: " + address)
 	}
 	if r.Simulated {

@@ -2,99 +2,222 @@ package session
 
 import (
 	"context"
-	"fmt"
+	"errors"
 	"path/filepath"
+	"regexp"
+	"sync"
+	"sync/atomic"
+	"time"
 
+	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
-	"github.com/plimsoll/plimsoll/reports"
-	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// readBefore reads the file of another version of the workload; nil if not given. A workload in a cluster has
-// one version at a time.
-func (s *session) readBefore(ctx context.Context, path string, now scenarios.File) (*subject.Subject, error) {
-	if path == "" {
-		return nil, nil
+// versionBefore repeats each trial of a check on the version before: at the same time if there is room, and else after
+// the last trial. It is the trial.Runner of such a check.
+type versionBefore struct {
+	subject.Before
+	// tested runs the version under test.
+	tested *run
+	// bed is nil unless the version before is open.
+	bed *testbed.Testbed
+	// header and trials are what has been measured of the version before.
+	header runlog.Header
+	trials []trial.Trial
+	// failed says why the version before can't be measured, and unrestored that it may not be cleaned up.
+	failed, unrestored error
+}
+
+// lacksRoom matches the errors of Kubernetes for a Pod that would have fitted without a second copy.
+var lacksRoom = regexp.MustCompile(`exceeded quota|ResourceQuota|Insufficient \w+|Too many pods`)
+
+// fitsBeside reports whether both versions may get their load at once. Two copies would take each other's messages,
+// and might end each other's sessions or delete each other's data in a shared database.
+func (v *versionBefore) fitsBeside() bool {
+	t := v.Subject.File.Traffic
+	sharesState := t.Login != nil || len(t.Setup)+len(t.Teardown) > 0
+	return v.Subject.InCluster() && t.Queue == nil && (!sharesState || v.tested.bed.SharesNothing)
+}
+
+// open makes the version before ready for trials. The user has agreed to that in the plan of the tested version.
+func (v *versionBefore) open(ctx context.Context) {
+	r := v.tested
+	plan := r.plan
+	plan.BesideBranch = false
+	plan.BesideDeployed = false
+	plan.MustShareNothing = r.bed.SharesNothing
+	opener := testbed.Opener{Config: v.Config, Tell: r.Tell, Confirm: r.confirm}
+	if v.Subject.InCluster() {
+		opener.Again = true
+		opener.Tell = onlyAsDetails(r.Tell)
 	}
-	if now.Job != nil {
-		s.Tell.Notice("--before is not used: a Job is judged by its duration alone")
-		return nil, nil
-	}
-	if now.Workload.Kind == scenarios.Kubernetes {
-		s.Tell.Notice("--before is not used: a workload in a cluster has one version at a time")
-		return nil, nil
-	}
-	file, text, err := s.Files().Read(path)
+	bed, err := opener.Open(ctx, v.Subject, plan)
 	if err != nil {
-		return nil, fmt.Errorf("--before: %w", err)
+		v.giveUp(err)
+		return
 	}
-	if file.Workload.Kind != now.Workload.Kind {
-		s.Tell.Notice(fmt.Sprintf("--before is not used: %s has a workload of kind %s, and this file one of kind %s",
-			path, file.Workload.Kind, now.Workload.Kind))
-		return nil, nil
+	v.bed = bed
+	if r.Learned != nil { // the first trial may have dropped a route
+		bed.SetLoad(r.bed.File)
 	}
-	if image := subject.SharedImage(ctx, file.Workload, now.Workload); image != "" {
-		s.Tell.Notice("--before is not used: both versions name the image " + image +
-			". If the versions differ, their images need different names (docs/docker.md)")
-		return nil, nil
-	}
-	s.Secrets = s.Secrets.With(file.Secrets())
-	return &subject.Subject{Path: path, File: file, Text: text}, nil
+	v.header = r.newRun(&v.Subject, plan, bed).newHeader()
 }
 
-// needsBefore is true if a check compared nothing, or found only worse figures than the baseline's: that may be the
-// machine.
-func needsBefore(c baseline.Check) bool {
-	if c.Judgement == trial.Fail {
-		return c.Findings[0].Rule == baseline.Regression
-	}
-	return c.Judgement == trial.Pass && c.Differences == nil
-}
-
-// compareWithBefore measures the version before on this machine, and judges the trials of report against it alone. If it can't be
-// measured, the check is inconclusive. The error says that the workload may not be restored.
-func (c *check) compareWithBefore(ctx context.Context, r *run, report *reports.Run) error {
-	if how := baseline.OtherLoad(trial.NewGoal(c.before.File), report.Goal); how != "" {
-		report.Check.Why += "; the version before has another load, so nothing was compared: " + how
+// onlyAsDetails returns a listener that passes on nothing but notices, as details. The terminal shows one trial at a
+// time, which is that of the tested version.
+func onlyAsDetails(tell event.Listener) event.Listener {
+	return func(e event.Event) error {
+		if notice, is := e.(event.Notice); is {
+			tell.Detail("the version before: " + notice.Text)
+		}
 		return nil
 	}
-	r.Tell.Notice("now the version before, " + c.before.Path)
-	goal := baseline.Goal{Goal: report.Goal, FailOnTooLarge: c.FailOnTooLarge, MaxTime: c.MaxTime}
-	command := &checkBefore{check{CheckConfig: CheckConfig{MaxTime: c.MaxTime}}, r.folder}
-	was, err := r.session.run(ctx, c.before, command)
-	if was != nil {
-		goal.Baseline = was.Report.Trials
+}
+
+// close restores the version before, if it is open.
+func (v *versionBefore) close() {
+	if v.bed != nil {
+		v.unrestored = errors.Join(v.unrestored, v.bed.Close())
+		v.bed = nil
 	}
+}
+
+// giveUp closes the version before, and forgets its trials.
+func (v *versionBefore) giveUp(why error) {
+	v.close()
+	v.trials = nil
+	v.failed = why
+	if fault.KindOf(why) == fault.Restore {
+		v.unrestored = errors.Join(v.unrestored, why)
+	}
+}
+
+// isDue reports whether the version before has still to be measured after the last trial.
+func (v *versionBefore) isDue() bool {
+	mayStart := v.failed == nil || lacksRoom.MatchString(v.failed.Error())
+	return v.Name != "" && v.bed == nil && v.trials == nil && mayStart
+}
+
+// into returns goal with what is known of the version before.
+func (v *versionBefore) into(goal baseline.Goal) baseline.Goal {
+	goal.BaselineFollows = v.isDue()
+	if v.bed != nil || v.trials != nil {
+		goal.Versus = v.Name
+		goal.Baseline = v.trials
+		goal.BaselineGoal = &v.header.Goal
+	}
+	return goal
+}
+
+// RunTrial implements trial.Runner. If the second copy takes the room that the tested version needs, the trial is
+// repeated without that copy.
+func (v *versionBefore) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
+	if v.bed == nil {
+		return v.tested.RunTrial(ctx, step)
+	}
+	beside, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var until atomic.Int64
+	var running sync.WaitGroup
+	running.Go(func() { v.repeat(beside, step, &until) })
+	o, err := v.tested.RunTrial(ctx, step)
+	if until.Store(int64(timeToMatch(step, o))); err != nil {
+		cancel()
+	}
+	running.Wait()
+	if err != nil && ctx.Err() == nil && lacksRoom.MatchString(err.Error()) {
+		v.giveUp(err)
+		v.tested.Tell.Notice("there is no room for two copies, so the version before is tested afterwards")
+		step.Fresh = true
+		return v.tested.RunTrial(ctx, step)
+	}
+	return o, err
+}
+
+// timeToMatch returns for how long the version before needs the load of step to be compared with the observation o.
+// After a kill it gets twice the time, in which it may be killed too.
+func timeToMatch(step trial.Step, o trial.Observation) time.Duration {
+	const margin, wholeLoad = 5 * time.Second, 24 * time.Hour
+	var loaded time.Duration
+	if n := len(o.Seconds); n > 0 {
+		loaded = o.Seconds[n-1].At
+	}
+	switch {
+	case len(o.Kills) > 0:
+		return 2*loaded + margin
+	case !o.Complete:
+		return loaded + margin
+	case step.Settle == nil:
+		return wholeLoad
+	}
+	return max(loaded, time.Second)
+}
+
+// repeat runs step on the version before, at that version's own requests and limits. The load ends once it has lasted
+// for until, which is 0 while that time is not known.
+func (v *versionBefore) repeat(ctx context.Context, step trial.Step, until *atomic.Int64) {
+	step.Settings = v.bed.Goal.Before
+	step.ToTheEnd = true
+	v.bed.EndLoadsAt(func(loaded time.Duration) bool { return until.Load() > 0 && int64(loaded) >= until.Load() })
+	t, err := trial.RunTrial(ctx, v.bed.Goal, step, len(v.trials)+1, v.bed.Runner, v.bed.Clock)
 	if err != nil {
-		err = fmt.Errorf("the version before could not be measured: %w", err)
+		v.giveUp(err)
+		return
 	}
-	report.Check = new(baseline.Conclude(goal, report.Trials, err))
-	report.Check.Notes = append(report.Check.Notes, "compared with the version before, measured on the same machine right after this one")
-	if fault.KindOf(err) == fault.Restore {
+	v.trials = append(v.trials, t)
+}
+
+// dropIfBroken gives up on a version before that serves nothing where the tested version has passed, as on a route
+// that the change adds. Such a version shows nothing about the risks of the tested one.
+func (v *versionBefore) dropIfBroken(tested trial.Trial) {
+	if tested.Number > len(v.trials) || tested.Verdict.Judgement != trial.Pass || !tested.Step.Soak() {
+		return
+	}
+	if t := v.trials[tested.Number-1]; t.Verdict.Judgement != trial.Pass && baseline.ServedNothing(t) {
+		v.giveUp(errors.New(t.Verdict.Why))
+	}
+}
+
+// repeatAll runs the trials of the tested version on the version before, within the budget. The tested version has to
+// be closed.
+func (v *versionBefore) repeatAll(ctx context.Context, trials []trial.Trial, budget time.Duration) {
+	v.tested.Tell.Notice("now the version before, with the same trials")
+	v.failed = nil
+	v.open(ctx)
+	defer v.close()
+	ctx, cancel := context.WithTimeout(ctx, 2*budget) // after a kill it runs longer than the tested version
+	defer cancel()
+	for _, t := range trials {
+		if v.bed == nil {
+			return
+		}
+		var until atomic.Int64
+		until.Store(int64(timeToMatch(t.Step, t.Observation)))
+		v.repeat(ctx, t.Step, &until)
+		if v.dropIfBroken(t); ctx.Err() != nil {
+			v.giveUp(errors.New(trial.Interruption(ctx)))
+		}
+	}
+}
+
+// saveLog writes the trials of the version before into the folder of the check.
+func (v *versionBefore) saveLog() error {
+	if v.trials == nil {
+		return nil
+	}
+	log, err := runlog.Create(filepath.Join(v.tested.folder, reportdir.BeforeLogName), v.header)
+	if err != nil {
 		return err
 	}
-	return nil
-}
-
-// checkBefore has its log in the folder of the check that compares with it.
-type checkBefore struct {
-	check
-	folder string
-}
-
-func (c *checkBefore) plan() testbed.Plan {
-	p := c.check.plan()
-	p.Before = true
-	return p
-}
-
-func (c *checkBefore) openLog(_ context.Context, r *run) (err error) {
-	r.log, err = runlog.Create(filepath.Join(c.folder, reportdir.BeforeLogName), r.contents.Header)
-	return err
+	for _, t := range redact.Value(v.tested.Secrets, v.trials) {
+		err = errors.Join(err, log.Append(t))
+	}
+	return errors.Join(err, log.Close())
 }

@@ -6,12 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
-	"github.com/plimsoll/plimsoll/internal/session/release"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
@@ -30,8 +30,12 @@ type CheckConfig struct {
 	OtherMachine bool
 	// BaselineIfItFits goes on without a baseline of another load or machine, instead of refusing it.
 	BaselineIfItFits bool
-	// Before is the scenario file of the version before. That is measured too if no baseline fits, or if the baseline was better.
-	Before string
+	// Before is the checkout or the scenario file of the version before, and BeforeImages are the images of that
+	// version. See subject.Reader.ReadBefore.
+	Before       string
+	BeforeImages []string
+	// Diff, unless it is empty, lets a search follow if a release needs higher values. That file then gets their diff.
+	Diff string
 	// FailOnTooLarge fails the check if a request or limit is far above what was used.
 	FailOnTooLarge bool
 	// MaxTime limits all trials; 0: baseline.DefaultTime.
@@ -50,16 +54,18 @@ func Check(ctx context.Context, c CheckConfig, ask Ask, listen event.Listener) (
 		tested.DropGuessedLatency()
 	}
 	check := &check{CheckConfig: c, pods: tested.Pods, first: c.NamesWorkload() && c.Baseline == "" && s.Next == nil}
-	if check.before, err = s.readBefore(ctx, c.Before, tested.File); err != nil {
-		return nil, err
+	if c.Diff != "" && s.Next == nil {
+		return nil, fault.BadInput(errors.New("--diff is for a release: name its manifests, or use --set-image"))
+	}
+	if c.Baseline == "" || c.Before != "" { // a baseline alone takes the place of the deployed version
+		if check.before.Before, err = s.ReadBefore(ctx, c.Before, c.BeforeImages, tested); err != nil {
+			return nil, err
+		}
 	}
 	if err := check.prepare(s, tested.File); err != nil {
 		return nil, err
 	}
 	result, err := s.run(ctx, &tested, check)
-	if c.Before != "" { // which takes no --header-from
-		return result, err
-	}
 	return result, withLoginLack(err, tested.File.Traffic)
 }
 
@@ -69,20 +75,25 @@ type check struct {
 	first bool
 	// pods share the load of the file.
 	pods int
-	// earlier is the baseline, and before the version before; nil: there is none.
+	// hasOwnTime is true if the user has given MaxTime.
+	hasOwnTime bool
+	// earlier is the stored baseline, or nil if there is none.
 	earlier *reports.Run
-	before  *subject.Subject
+	before  versionBefore
 }
 
 // prepare does all that needs no workload, so that nothing is touched if it fails.
 func (c *check) prepare(s *session, file scenarios.File) error {
 	goal := trial.NewGoal(file)
+	c.hasOwnTime = c.MaxTime > 0
 	c.MaxTime = cmp.Or(c.MaxTime, baseline.DefaultTime(c.goal(goal)))
 	if least := baseline.LeastTime(c.goal(goal)); c.MaxTime <= least {
 		err := fmt.Errorf("the time limit is %v, but the trials of this file need more than %v", c.MaxTime, least)
 		return fault.WithRemedy(fault.BadInput(err), fault.Remedy{Flag: "--max-time", Text: "; raise --max-time"})
 	}
-	if c.Baseline != "" {
+	if c.Baseline != "" && c.before.Name != "" && c.Next != nil {
+		s.Tell.Notice("--baseline is not used: the version before is tested in a copy of its own")
+	} else if c.Baseline != "" {
 		if file.Workload.Kind == scenarios.Kubernetes {
 			goal.Replicas = 0 // the object has them
 		}
@@ -103,7 +114,7 @@ func (c *check) dropBaseline(why error, tell event.Listener) error {
 		return nil
 	}
 	why = fmt.Errorf("--baseline: %w", why)
-	if c.Before == "" && !c.BaselineIfItFits {
+	if (c.Before == "" || c.Before == subject.NoVersionBefore) && !c.BaselineIfItFits {
 		return why
 	}
 	tell.Notice(why.Error() + "; nothing is compared with it")
@@ -143,11 +154,14 @@ func (c *check) goal(g trial.Goal) baseline.Goal {
 	if c.Next != nil && g.Release == nil { // the plan is made before the run describes the release
 		g.Release = &trial.Release{}
 	}
-	goal := baseline.Goal{Goal: g, FailOnTooLarge: c.FailOnTooLarge, MaxTime: c.MaxTime, First: c.first, BaselineFollows: c.before != nil}
+	goal := baseline.Goal{Goal: g, FailOnTooLarge: c.FailOnTooLarge, MaxTime: c.MaxTime, First: c.first}
 	if c.earlier != nil {
 		goal.Baseline = reportdir.Comparable(*c.earlier)
 	}
-	return goal
+	if c.earlier != nil && c.before.Name != "" {
+		goal.BaselineGoal = &c.earlier.Goal
+	}
+	return c.before.into(goal)
 }
 
 func (c *check) plan() testbed.Plan {
@@ -156,6 +170,8 @@ func (c *check) plan() testbed.Plan {
 		return cluster.Estimate{Trials: trials, Time: load + time.Duration(trials)*cluster.AroundTrial(g)}
 	}
 	trials := cluster.Trials{Budget: c.MaxTime, Replicas: c.pods, Expect: expect}
+	trials.BesideBranch = c.before.Name == subject.TargetBranch
+	trials.BesideDeployed = c.before.Name == subject.DeployedVersion
 	return testbed.Plan{Command: runlog.Check, Trials: trials}
 }
 
@@ -174,45 +190,93 @@ func (c *check) openLog(_ context.Context, r *run) error {
 
 // runTrials judges the trials even if an error ended them.
 func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
-	goal := c.goal(r.bed.Goal)
-	trials, err := r.measure(ctx, c.MaxTime, func(ctx context.Context, runner trial.Runner, clock func() time.Duration, record trial.Recorder) ([]trial.Trial, error) {
-		return baseline.Run(ctx, goal, runner, clock, record)
-	})
-	goal.Goal = r.bed.Goal // learned routes may have changed in the first trial
-
-	if how := c.otherMachine(r.bed); how != "" && c.BaselineIfItFits { // known only now that Pods have run
-		goal.Baseline = nil
-		r.Tell.Notice("--baseline: the Pods ran on another kind of node, so nothing is compared with it: " + how)
-	} else if how != "" {
-		err = errors.Join(err, fmt.Errorf("--baseline: the Pods ran on another kind of node: %s", how))
-	}
+	trials, stopped := c.measure(ctx, r)
+	sideBySide := c.before.trials != nil
+	var closing sync.WaitGroup
+	closing.Go(c.before.close)
 	report := reportdir.ReportOf(r.contents)
-	report.Check = new(baseline.Conclude(goal, trials, err))
-	if goal.Release != nil {
-		release.AddMisfits(report.Check, goal.Goal, trials)
-	}
-	lack := r.lackOf(report.Check.Judgement == trial.Pass, trials)
-	if lack != trial.LacksData && c.Before == "" { // else check has no flag for it
-		report.Check.Lacks = lack
-	}
 	warnings, notes := r.remarks()
 	report.Warnings = slices.Concat(warnings, trial.Warnings(trials...))
-	report.Check.Notes = slices.Concat(report.Check.Notes, warnings, notes)
+	review := r.reviewReport(ctx, trials, &report)
+	isRestored := r.bed.Close() == nil // the run reports that error at its end
+	closing.Wait()
+
+	if how := c.otherMachine(r.bed); how != "" && c.BaselineIfItFits { // known only now that Pods have run
+		c.earlier = nil
+		r.Tell.Notice("--baseline: the Pods ran on another kind of node, so nothing is compared with it: " + how)
+	} else if how != "" {
+		stopped = errors.Join(stopped, fmt.Errorf("--baseline: the Pods ran on another kind of node: %s", how))
+	}
+	verdict := baseline.Conclude(c.goal(r.bed.Goal), trials, stopped)
+	if stopped == nil && isRestored && c.before.isDue() && (verdict.Judgement != trial.Pass || c.earlier == nil) {
+		c.earlier = nil // another machine may have made it look better
+		c.before.repeatAll(ctx, trials, c.MaxTime)
+		verdict = baseline.Conclude(c.goal(r.bed.Goal), trials, nil)
+	}
+	report.Check = &verdict
+	report.Before = c.before.trials
+	verdict.Notes = slices.Concat(verdict.Notes, warnings, notes)
+	c.describe(r, &report, sideBySide)
+	if doubt := review.doubt(); c.before.trials == nil {
+		review.decideJudgement(&verdict.Judgement, &verdict.Why)
+	} else if doubt != "" { // it holds for the version before too
+		verdict.Notes = append(verdict.Notes, doubt)
+	}
+
+	err := errors.Join(stopped, c.before.unrestored, c.before.saveLog())
+	if err == nil && isRestored && c.Diff != "" && verdict.NeedsHigherValues(trials) {
+		err = c.findHigherValues(ctx, r, &report)
+	}
+	return Result{Judgement: verdict.Judgement, Report: report}, err
+}
+
+// measure runs the trials of the check, with the version before beside them if that is possible.
+func (c *check) measure(ctx context.Context, r *run) ([]trial.Trial, error) {
+	if c.before.Name == subject.DeployedVersion && r.bed.Undeployed {
+		c.before.Name = ""
+	}
+	if c.before.tested = r; c.before.Name != "" && c.before.fitsBeside() {
+		c.before.open(ctx)
+	}
+	loop := func(ctx context.Context, _ trial.Runner, clock func() time.Duration, record trial.Recorder,
+	) ([]trial.Trial, error) {
+		began := clock()
+		next := func(trials []trial.Trial) (trial.Step, bool) {
+			if n := len(trials); n > 0 {
+				c.before.dropIfBroken(trials[n-1])
+			}
+			return baseline.Next(c.goal(r.bed.Goal), trials, clock()-began)
+		}
+		return trial.RunAll(ctx, r.bed.Goal, next, &c.before, clock, record)
+	}
+	return r.measure(ctx, c.MaxTime, loop)
+}
+
+// describe adds to the report of a check what its trials do not say, and the command that may follow.
+func (c *check) describe(r *run, report *reports.Run, sideBySide bool) {
+	verdict := report.Check
+	if verdict.Change == nil && (c.before.Name != "" || c.before.ChangedKeys != nil) {
+		verdict.Change = &baseline.ChangeFacts{}
+	}
+	if change := verdict.Change; change != nil {
+		change.SideBySide = sideBySide
+		change.ChangedKeys = c.before.ChangedKeys
+		if c.before.failed != nil {
+			change.WhyAlone = fault.Message(c.before.failed)
+		}
+	}
+	if lack := r.lackOf(verdict.Judgement == trial.Pass, report.Trials); lack != trial.LacksData {
+		verdict.Lacks = lack // check has no flag for data
+	}
 	if c.nodesUnknown(r.bed) {
-		report.Check.Notes = append(report.Check.Notes,
-			"whether the baseline ran on the same kind of node is unknown, "+
-				"without the RBAC permission to read nodes; --node-selector chooses one kind")
+		verdict.Notes = append(verdict.Notes, "whether the baseline ran on the same kind of node is unknown, "+
+			"without the RBAC permission to read nodes; --node-selector chooses one kind")
 	}
 	tune := c.TuneCommand(*r.subject, r.bed.File.Workload.Namespace)
 	if c.first {
-		search := testbed.SearchPlan(c.pods).Expect(r.bed.Goal.Fitted(trials))
+		search := testbed.SearchPlan(c.pods).Expect(r.bed.Goal.Fitted(report.Trials))
 		report.Next = &reports.Next{Command: tune, Time: search.Time}
 	} else if c.File != "-" && len(c.Piped) == 0 { // a pipe can't be read again
 		report.TuneCommand = tune
 	}
-	if err == nil && c.before != nil && needsBefore(*report.Check) && r.bed.Close() == nil {
-		err = c.compareWithBefore(ctx, r, &report)
-	}
-	r.reviewReport(ctx, trials, &report).decideJudgement(&report.Check.Judgement, &report.Check.Why)
-	return Result{Judgement: report.Check.Judgement, Report: report}, err
 }

@@ -32,14 +32,12 @@ func (s *session) newCollector(tested *subject.Subject, bed *testbed.Testbed) *e
 // readProduction reads what a request costs in production, and what the live Pods use, before the first trial changes
 // anything.
 func (r *run) readProduction(ctx context.Context) error {
-	if !r.plan.Before {
-		remarks, err := r.evidence.ReadRequestCost(ctx, r.plan.Command, r.plan.Search)
-		if err != nil {
-			return err
-		}
-		r.bed.Warnings = append(r.bed.Warnings, remarks.Warnings...)
-		r.bed.Notes = append(r.bed.Notes, remarks.Notes...)
+	remarks, err := r.evidence.ReadRequestCost(ctx, r.plan.Command, r.plan.Search)
+	if err != nil {
+		return err
 	}
+	r.bed.Warnings = append(r.bed.Warnings, remarks.Warnings...)
+	r.bed.Notes = append(r.bed.Notes, remarks.Notes...)
 	if r.comparesWithProduction() && len(r.bed.Members) == 0 {
 		r.history = r.evidence.ReadBeforeTrials(ctx, r.plan.Command)
 	}

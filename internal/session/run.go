@@ -58,7 +58,7 @@ func (s *session) run(ctx context.Context, tested *subject.Subject, c command) (
 		s.FindPrometheus(ctx, tested.File.Workload)
 	}
 	plan := c.plan()
-	opener := testbed.Opener{Config: s.Config, Tell: s.Tell, Confirm: s.confirm, Again: s.opened && !plan.Before}
+	opener := testbed.Opener{Config: s.Config, Tell: s.Tell, Confirm: s.confirm, Again: s.opened}
 	bed, err := opener.Open(ctx, *tested, plan)
 	if errors.Is(err, cluster.ErrDryRun) {
 		s.Tell.Notice(err.Error())
@@ -83,7 +83,7 @@ func (s *session) runOn(ctx context.Context, bed *testbed.Testbed, tested *subje
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, r.log.Close()) }()
-	began := event.Began{Command: r.plan.Command, Report: reportdir.ReportOf(r.contents), Before: r.plan.Before}
+	began := event.Began{Command: r.plan.Command, Report: reportdir.ReportOf(r.contents)}
 	began.Budget = cmp.Or(r.plan.Budget, r.goal().Tuning.MaxTime)
 	if err := r.record(began); err != nil {
 		return nil, err

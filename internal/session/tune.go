@@ -93,6 +93,8 @@ type search struct {
 	// launch is nil unless the load is a multiple of production's peak. sizingTrials have shown that its Pods suffice.
 	launch       *launch.Sizing
 	sizingTrials []trial.Trial
+	// checked are the trials of the check from which the search goes on.
+	checked []trial.Trial
 }
 
 // newSearch puts the flags of tune over the subject, and returns the search for that subject.
@@ -167,7 +169,7 @@ func (c *search) runTrials(ctx context.Context, r *run) (Result, error) {
 		values.Warnings = append(values.Warnings, *own)
 	}
 	r.decideMembers(ctx, values)
-	if len(values.Unsettled) > 0 {
+	if len(values.Unsettled) > 0 && values.Leak == nil {
 		values.Why += howToGoOn(r.goal().Tuning, trials)
 		last.Reason = values.Why
 	}
@@ -202,7 +204,8 @@ func (c *search) runSearch(ctx context.Context, r *run) (trials []trial.Trial, l
 		}
 		return nil
 	}
-	for _, t := range c.sizingTrials { // these had the load of the search, so they are its first trials
+	// These had the load of the search, so they are its first trials.
+	for _, t := range slices.Concat(c.sizingTrials, tuner.FromCheck(goal, c.checked)) {
 		err = errors.Join(err, record(t))
 	}
 	if trials = slices.Clip(known); err == nil {

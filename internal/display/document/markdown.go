@@ -103,6 +103,16 @@ func fenced(language, text string) string {
 	return "```" + language + "\n" + strings.ReplaceAll(lines(strings.Split(text, "\n")), "```", "` ` `") + "```\n"
 }
 
+// Verbatim returns text as a code block of Markdown, unchanged, so that a patch can be copied from it. The fence is
+// longer than any in the text.
+func Verbatim(language, text string) string {
+	fence := "````"
+	for strings.Contains(text, fence) {
+		fence += "`"
+	}
+	return fence + language + "\n" + text + fence + "\n"
+}
+
 // Escape keeps text from acting as markup, HTML, a mention or a workflow command.
 func Escape(text string) string { return escapes.Replace(printable.Line(text)) }
 

@@ -14,26 +14,22 @@ type Servers struct {
 
 	page    *Page
 	metrics *Metrics
-	// hidden: the trials are those of the version before, which the report does not show.
-	hidden bool
 }
 
 // Listen serves from the moment that a run begins. The caller calls Close, also after an error.
 func (s *Servers) Listen(e event.Event) error {
 	switch e := e.(type) {
 	case event.Began:
-		if s.hidden = e.Before; !s.hidden {
-			return s.begin(e.Report)
-		}
+		return s.begin(e.Report)
 	case event.Progress:
-		if s.page != nil && !s.hidden && e.Step.Purpose != "" {
+		if s.page != nil && e.Step.Purpose != "" {
 			s.page.Progress(e.Progress)
 		}
 		if s.metrics != nil {
 			s.metrics.Progress(e.Progress)
 		}
 	case event.TrialEnded:
-		if s.page != nil && !s.hidden && !e.Extra {
+		if s.page != nil && !e.Extra {
 			s.page.Ended(e.Trial)
 		}
 	}

@@ -58,6 +58,11 @@ type Trials struct {
 	Expect func(trial.Goal) Estimate
 	// Launch is nil unless several Pods get the load of a launch after the search.
 	Launch *trial.Launch
+	// BesideBranch is true if the version of the target branch gets the same load in a copy of its own, and
+	// BesideDeployed if the deployed version does, should there be one.
+	BesideBranch, BesideDeployed bool
+	// MustShareNothing refuses a copy whose settings name a dependency that the test has not brought along.
+	MustShareNothing bool
 	// Stretch: the command chose the lengths by Config.ShortTrials. They grow if the counters come from elsewhere after all.
 	Stretch bool
 	// Compared: the result has to cover what production has needed.
@@ -78,6 +83,8 @@ type Testbed struct {
 	Nodes           *Nodes
 	// Configured are the sizes of caches and tmpfs in its settings.
 	Configured []trial.LiveUse
+	// SharesNothing is true if the copy has a throwaway Pod for each dependency that its settings name.
+	SharesNothing bool
 	Abilities
 
 	instruments
@@ -124,6 +131,7 @@ func Open(ctx context.Context, request Request, file scenarios.File) (*Testbed, 
 // begin takes the workload over, once the user has agreed to plan.
 func (i inspection) begin(ctx context.Context, plan kube.Plan) (_ *Testbed, err error) {
 	b := &Testbed{Goal: i.goal, Warnings: i.warnings(plan), Notes: i.notes(), Nodes: i.nodes(), Configured: i.workload.Configured(ctx), execs: i.execs()}
+	b.SharesNothing = plan.Hosts.SharesNothing()
 	if b.instruments, err = i.openInstruments(); err != nil {
 		return nil, err
 	}

@@ -75,6 +75,16 @@ func (b *planLines) version(v *kube.VersionPlan) {
 	}
 }
 
+// versionBefore adds that a second copy runs the version of the target branch, or else the deployed version.
+func (b *planLines) versionBefore(ofBranch bool) {
+	name := "the deployed version"
+	if ofBranch {
+		name = "the version of the target branch"
+	}
+	b.line("compares", "with a second copy that runs %s; --before none leaves it out", name)
+	b.line("", "both copies get this load, so a shared dependency gets up to twice as much")
+}
+
 // readSnapshot returns what acts on the workload, or what will act on it once the manifests are deployed.
 func (i inspection) readSnapshot(ctx context.Context) (autoscaling.Snapshot, error) {
 	if i.Next != nil {

@@ -51,6 +51,9 @@ func (i inspection) agree(ctx context.Context, text *planLines) error {
 			text.pileUp(i.workload.File())
 		}
 	}
+	if i.Trials.BesideBranch || (i.Trials.BesideDeployed && i.workload.IsDeployed()) {
+		text.versionBefore(i.Trials.BesideBranch)
+	}
 	if i.execs() {
 		text.line("runs", runsCat)
 	}

@@ -132,6 +132,9 @@ func (r Request) refusal(plan kube.Plan) error {
 	if plan.System != "" && !slices.Contains(r.Allow, allowSystem) {
 		return refuse(allowSystem, "the cluster itself needs this workload: "+plan.System)
 	}
+	if r.Trials.MustShareNothing && !plan.Hosts.SharesNothing() {
+		return errors.New("it would use a shared dependency, which the plan has ruled out")
+	}
 	for _, risk := range risksOf(plan, plan.Copy == "" || len(plan.Services) > 0) {
 		if !r.allows(risk) && (r.Unattended || !risk.asked) {
 			return refuse(risk.word, risk.why+": "+risk.remedy)

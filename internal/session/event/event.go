@@ -64,8 +64,6 @@ type Began struct {
 	// Report has no result yet. It has trials if a search is resumed.
 	Report reports.Run
 	Budget time.Duration
-	// Before: a check goes on with the version before, to compare with it.
-	Before bool
 }
 
 // Progress comes once a second during a trial, and when its phase changes. The step of a load without a trial has no purpose.

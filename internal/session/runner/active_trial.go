@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -104,6 +105,10 @@ func (t *activeTrial) load(ctx context.Context) error {
 
 // hasLasted is true once a trial that may go on has had its planned time, and need not.
 func (t *activeTrial) hasLasted(at time.Duration) bool {
+	if t.EndsAt != nil {
+		t.enough = t.EndsAt(at)
+		return t.enough
+	}
 	if t.step.Settle == nil || at < t.scenario.Duration() || t.looked > 0 && at < t.looked+trial.LookEvery {
 		return false
 	}
@@ -111,6 +116,7 @@ func (t *activeTrial) hasLasted(at time.Duration) bool {
 	if series := t.watch.Series(); slices.ContainsFunc(series, func(s observer.Series) bool { return s.Every > 0 }) {
 		o.Seconds = t.filled(series) // the live rows repeat a sample until the next one comes
 	}
+	o.Programs = programs(t.step, t.watch.Series(), t.ready, maps.Clone(t.Heaps))
 	t.goesOn, t.settled = trial.GoesOn(t.Goal, t.step, o)
 	t.looked, t.enough = at, t.goesOn == ""
 	return t.enough

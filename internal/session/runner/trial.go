@@ -36,6 +36,8 @@ type Runner struct {
 	NoPileUp string
 	// Progress is called once a second and at each change of phase; may be nil.
 	Progress func(Progress)
+	// EndsAt, unless it is nil, decides in place of the step when a load ends. It is asked once a second.
+	EndsAt func(loaded time.Duration) bool
 	// Heaps grow with each trial. A Runner that is copied needs them from the start.
 	Heaps runtimes.Readings
 	// hasRead: a worker has read its queue in an earlier trial.

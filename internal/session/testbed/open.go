@@ -24,8 +24,6 @@ type Plan struct {
 	Command runlog.Command
 	// TakesURL is true if the command can test a service that it only sends hits to.
 	TakesURL bool
-	// Before is true if the command measures the version before, within another run.
-	Before bool
 }
 
 // Recommends reports whether the command ends with recommended requests and limits.

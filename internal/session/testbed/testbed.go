@@ -60,6 +60,8 @@ type Testbed struct {
 	// OwnCalls and OutsideCalls are as in cluster.Abilities.
 	OwnCalls     *string
 	OutsideCalls func() []string
+	// SharesNothing is true if the copy has a throwaway Pod for each dependency that its settings name.
+	SharesNothing bool
 	// Members are the workloads of an application.
 	Members []*Testbed
 
@@ -83,6 +85,13 @@ func (b *Testbed) SetLoad(file scenarios.File) {
 	}
 	for _, member := range b.Members {
 		member.SetLoad(file)
+	}
+}
+
+// EndLoadsAt lets ends decide when the loads of later trials end. With nil, their steps decide again.
+func (b *Testbed) EndLoadsAt(ends func(loaded time.Duration) bool) {
+	if b.sender != nil {
+		b.sender.EndsAt = ends
 	}
 }
 

@@ -2,17 +2,13 @@
 package baseline
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/trial"
-	"github.com/plimsoll/plimsoll/trial/metric"
 )
 
 // Check says whether the limits in force hold, whether anything got worse, and whether any is too large.
@@ -32,6 +28,8 @@ type Check struct {
 	Differences []Difference `json:"differences"`
 	// Notes say what weakens the comparison.
 	Notes []string `json:"notes"`
+	// Change is absent unless a release was checked, or a version before was named.
+	Change *ChangeFacts `json:"change,omitempty"`
 }
 
 type Rule string
@@ -39,7 +37,7 @@ type Rule string
 const (
 	Failed     Rule = "failed"     // an SLO missed, a kill
 	Regression Rule = "regression" // worse than the baseline, beyond the noise
-	Growth     Rule = "growth"     // through a soak; a warning, unless it is new; see also Check.Filling
+	Growth     Rule = "growth"     // through a soak; an error if it is a new leak; see also Check.Filling
 	TooLarge   Rule = "too-large"  // more than twice what was used
 	TooSmall   Rule = "too-small"  // a release needs more than a request or a limit
 )
@@ -53,15 +51,21 @@ type Finding struct {
 	Trials    []int  `json:"trials"`
 	// OnlyLimit: of a request and its limit, only the limit is too large. That costs nothing, and tune recommends such limits.
 	OnlyLimit bool `json:"only_limit,omitempty"`
+	// Shared is true if the version before has the same risk.
+	Shared bool `json:"shared_with_version_before,omitempty"`
 }
 
 type Goal struct {
 	trial.Goal
 	Baseline        []trial.Trial // at the same settings; nil if there are none
-	BaselineFollows bool          // if there is none, the version before is measured afterwards
+	BaselineFollows bool          // the version before can be measured afterwards
 	FailOnTooLarge  bool
 	MaxTime         time.Duration // for all trials together
 	First           bool          // one short trial is enough: a first answer about a workload
+	// Versus names the version before if Baseline has its trials, each with the number of the trial that it repeats.
+	Versus string
+	// BaselineGoal has the requests and limits of the version before. It is nil unless that version was named.
+	BaselineGoal *trial.Goal
 }
 
 // Two trials, a soak and the short scenario, are enough if both pass and nothing seems worse.
@@ -88,37 +92,44 @@ func checkerOf(g Goal) checker {
 	return loaded{}
 }
 
-func (loaded) next(g Goal, trials []trial.Trial, elapsed time.Duration) (trial.Step, bool) {
+func (loaded) next(g Goal, all []trial.Trial, elapsed time.Duration) (trial.Step, bool) {
+	trials, liveData := splitOffLiveData(all)
 	g.Goal = g.fitted(trials)
 	cold := g.beganCold(trials) && (repeatedLonger(trials) || len(trials) == 1 && elapsed+LeastTime(g) <= g.MaxTime)
 	if cold {
 		trials = trials[1:]
 	}
 	step, ok := nextStep(g, trials, elapsed)
+	if !ok || len(liveData) > 0 {
+		step, ok = g.nextForLiveData(slices.Concat(trials, liveData), elapsed)
+		return g.settling(step, elapsed), ok
+	}
 	if cold && len(trials) == 0 {
 		step.Reason += ", after a longer warm-up"
 	}
-	if step.Soak() && (g.Baseline != nil || g.BaselineFollows) {
-		step.GrowthAllowed = g.growthAllowed()
+	step = g.Timed(step)
+	if g.checksRelease() && step.Purpose == trial.Validate {
+		step = g.forShortTrial(step, trials)
 	}
-	if g.onlyFits() && step.Purpose == trial.Validate {
-		step = g.withFullHeaps(step)
-	}
-	return g.settling(g.Timed(step), elapsed), ok
+	return g.settling(step, elapsed), true
 }
 
-// onlyFits reports whether the check only asks if a release fits its values, and so needs no figures for the noise.
-func (g Goal) onlyFits() bool { return g.Release != nil && g.Baseline == nil }
+// soakStep returns the soak at the current limits.
+func (g Goal) soakStep() trial.Step {
+	return trial.Step{Purpose: trial.Confirm, Settings: g.Before, Scenario: g.Tuning.Confirm, Fresh: true, Whole: true,
+		Reason: "a soak on fresh replicas at the current limits"}
+}
 
-// withFullHeaps makes each JVM touch its whole heap at the start of step, because a heap fills sooner or later.
-func (g Goal) withFullHeaps(step trial.Step) trial.Step {
-	for _, l := range g.Limits {
-		if l.Resource == trial.Memory && g.FillsHeaps {
-			step.FullHeaps = append(step.FullHeaps, l.Container)
-			step.Fresh = true
-		}
-	}
-	return step
+// shortStep returns the short scenario at the current limits.
+func (g Goal) shortStep() trial.Step {
+	return trial.Step{Purpose: trial.Validate, Settings: g.Before, Scenario: g.Tuning.Probe, Whole: true,
+		Fresh: g.hasStoredBaseline() && startsFresh(g), Reason: "the short scenario at the current limits"}
+}
+
+// furtherStep returns a scenario that is neither the soak nor the short one, at the current limits.
+func (g Goal) furtherStep(scenario string) trial.Step {
+	return trial.Step{Purpose: trial.Shape, Settings: g.Before, Scenario: scenario, Fresh: true, Whole: true,
+		Reason: "scenario " + scenario + " at the current limits"}
 }
 
 const (
@@ -128,10 +139,11 @@ const (
 	longestFirst = 5 * time.Minute
 )
 
-// settling lets the soak, or the one trial of a first answer, go on while memory is about to reach its limit, or grows faster
-// than in the baseline. The other scenarios keep their time.
+// settling lets a soak, or the one trial of a first answer, go on while memory is about to reach its limit, or may
+// leak. The other scenarios keep their time.
 func (g Goal) settling(step trial.Step, elapsed time.Duration) trial.Step {
-	if step.Purpose != trial.Confirm && !g.First || !g.MayGoOn(step.Scenario) {
+	isSoak := step.Purpose == trial.Confirm || step.Purpose == trial.LiveData
+	if (!isSoak && !g.First) || !g.MayGoOn(step.Scenario) {
 		return step
 	}
 	left := g.MaxTime - elapsed - aroundTrials - g.Scenario(step.Scenario).Warmup
@@ -143,7 +155,11 @@ func (g Goal) settling(step trial.Step, elapsed time.Duration) trial.Step {
 	if g.First {
 		left = min(left, longestFirst)
 	}
-	step.Settle = &trial.Settle{Most: max(left.Truncate(time.Second), step.Lengths.Window)}
+	if g.looksForLeaks() {
+		left = min(left, longestWatch)
+	}
+	step.Settle = &trial.Settle{Most: max(left.Truncate(time.Second), step.Lengths.Window), Leaks: g.looksForLeaks()}
+	step.Settle.HeapsFollow = step.Purpose == trial.Confirm && g.readsLiveData()
 	return step
 }
 
@@ -154,7 +170,8 @@ func (g Goal) filling(trials []trial.Trial) string {
 			continue
 		}
 		u, found := g.AboutToFill(t)
-		if !found {
+		before, _ := g.counterpart(t)
+		if _, shared := g.AboutToFill(before); !found || shared || (t.Step.Settle != nil && t.Step.Settle.Leaks) {
 			break
 		}
 		remedy := "raise --max-time"
@@ -170,12 +187,15 @@ func (g Goal) filling(trials []trial.Trial) string {
 // baseline, or when it passed.
 func (g Goal) fitted(trials []trial.Trial) trial.Goal {
 	passed := slices.DeleteFunc(slices.Clone(trials), func(t trial.Trial) bool { return t.Verdict.Judgement != trial.Pass })
+	if !g.hasStoredBaseline() {
+		return g.Fitted(trials).AsRun(passed)
+	}
 	return g.Fitted(trials).AsRun(g.Baseline).AsRun(passed)
 }
 
 // beganCold: the first trial failed, maybe only because the service had not warmed up.
 func (g Goal) beganCold(trials []trial.Trial) bool {
-	return g.Baseline == nil && len(trials) > 0 && g.Cold(trials[0])
+	return !g.hasStoredBaseline() && len(trials) > 0 && g.Cold(trials[0])
 }
 
 func repeatedLonger(trials []trial.Trial) bool {
@@ -188,6 +208,9 @@ func (g Goal) excusesFirst(trials []trial.Trial) bool {
 }
 
 func nextStep(g Goal, trials []trial.Trial, elapsed time.Duration) (trial.Step, bool) {
+	if g.checksRelease() {
+		return g.nextOfRelease(trials, elapsed)
+	}
 	own, further := split(trials)
 	step, ok := nextOfTwo(g, own, elapsed)
 	if g.First || len(own) < 2 || settled(trials) {
@@ -197,8 +220,7 @@ func nextStep(g Goal, trials []trial.Trial, elapsed time.Duration) (trial.Step, 
 	for _, scenario := range g.Further() {
 		ran := further[scenario.Name]
 		if (len(ran) == 0 || len(ran) == 1 && ran[0].Verdict.Judgement != trial.Pass) && elapsed+scenario.Duration() <= g.MaxTime {
-			return trial.Step{Purpose: trial.Shape, Settings: g.Before, Scenario: scenario.Name, Fresh: true, Whole: true,
-				Reason: "scenario " + scenario.Name + " at the current limits"}, true
+			return g.furtherStep(scenario.Name), true
 		}
 	}
 	return step, ok
@@ -227,17 +249,14 @@ func nextOfTwo(g Goal, trials []trial.Trial, elapsed time.Duration) (step trial.
 			Reason: "the short scenario on fresh replicas at the current limits"}, n == 0 || again
 	}
 	compared := n >= 2 && g.Baseline != nil && !singleRepeat(g.Baseline, trials) && undecided(g, trials) == ""
-	growing := n >= 2 && (g.filling(trials) != "" || g.leaks(trials))
-	fits := n >= 2 && g.onlyFits() && undecided(g, trials) == ""
-	enough := settled(trials) || growing || fits || (n >= mostTrials || compared) && !g.wantsMore(trials)
+	growing := n >= 2 && (g.filling(trials) != "" || slices.ContainsFunc(trials, g.leaks))
+	enough := settled(trials) || growing || (n >= mostTrials || compared) && !g.wantsMore(trials)
 	if enough || n >= 2 && elapsed+trials[n-2].Elapsed > g.MaxTime {
 		return trial.Step{}, false
 	}
-	step = trial.Step{Purpose: trial.Confirm, Settings: g.Before, Scenario: g.Tuning.Confirm, Fresh: true, Whole: true,
-		Reason: "a soak on fresh replicas at the current limits"}
+	step = g.soakStep()
 	if n%2 == 1 {
-		step.Purpose, step.Scenario, step.Fresh = trial.Validate, g.Tuning.Probe, startsFresh(g)
-		step.Reason = "the short scenario at the current limits"
+		step = g.shortStep()
 	}
 	if n >= 2 {
 		step.Reason += ", again, to learn how noisy the service is"
@@ -245,11 +264,8 @@ func nextOfTwo(g Goal, trials []trial.Trial, elapsed time.Duration) (step trial.
 	return step, true
 }
 
-func (g Goal) leaks(trials []trial.Trial) bool {
-	var c Check
-	c.compareGrowth(g, trials)
-	return g.Baseline != nil && len(c.Findings) > 0
-}
+// leaks reports whether t shows a leak.
+func (g Goal) leaks(t trial.Trial) bool { return len(g.leaksIn(t)) > 0 }
 
 // singleRepeat is true if the noise would be measured from one pair of trials, which hides almost any regression.
 func singleRepeat(before, after []trial.Trial) bool {
@@ -307,169 +323,14 @@ func Run(ctx context.Context, g Goal, runner trial.Runner, clock func() time.Dur
 	return trial.RunAll(ctx, g.Goal, func(trials []trial.Trial) (trial.Step, bool) { return checkerOf(g).next(g, trials, clock()-began) }, runner, clock, record)
 }
 
+// Next returns the trial that follows these, which have taken elapsed. It returns false if the check has ended.
+func Next(g Goal, trials []trial.Trial, elapsed time.Duration) (trial.Step, bool) {
+	return checkerOf(g).next(g, trials, elapsed)
+}
+
 // Conclude judges the trials of a check. After stopped, the error of Run, the check can fail but not pass.
 func Conclude(g Goal, trials []trial.Trial, stopped error) Check {
 	return checkerOf(g).conclude(g, trials, stopped)
-}
-
-func (loaded) conclude(g Goal, trials []trial.Trial, stopped error) Check {
-	c := Check{Findings: []Finding{}, Notes: []string{}}
-	var doubts []string // "" is none
-	if g.excusesFirst(trials) {
-		c.note("trial 1 does not count: the service needs a longer warm-up than %s (%s)", units.Time(trials[0].Observation.Warmup), trials[0].Verdict.Why)
-		trials = trials[1:]
-	}
-	trials, further := split(trials)
-	if stopped != nil {
-		doubts = append(doubts, stopped.Error())
-	}
-	filling := g.filling(trials)
-	c.Filling, doubts = filling != "", append(doubts, filling)
-	if !g.First {
-		doubts = append(doubts, c.judge(trials, trial.Confirm, "the soak"))
-	}
-	doubts = append(doubts, c.judge(trials, trial.Validate, "the short scenario"))
-	for _, scenario := range g.Further() {
-		if g.First {
-			c.note("scenario %s was not run: a quick check runs only the short scenario", scenario.Name)
-		} else {
-			doubts = append(doubts, c.judge(further[scenario.Name], trial.Shape, "scenario "+scenario.Name))
-		}
-	}
-	if why := undecided(g, trials); !g.First && why != "" && len(trials) < mostTrials && !settled(trials) {
-		doubts = append(doubts, "there was no time left for the trials that would decide: "+why)
-	}
-	if g.Baseline != nil {
-		doubts = append(doubts, c.compareGrowth(g, trials), c.compare(g, trials))
-	} else if stopped == nil && !g.First && !g.onlyFits() && len(trials) < mostTrials && !settled(trials) &&
-		!c.Filling {
-		c.note("there was time for only %s; as a baseline they will show only larger changes", units.Count(len(trials), "trial"))
-	}
-	c.findGrowth(trials)
-	c.Notes = append(c.Notes, trial.Caveats(trials...)...)
-	doubt := cmp.Or(doubts...)
-	if whole := Comparable(trials); doubt == "" && len(whole) > 0 {
-		c.findTooLarge(g, whole)
-	}
-	switch {
-	case len(c.Findings) > 0 && c.Findings[0].Error:
-		c.Judgement, c.Why = trial.Fail, c.Findings[0].Text
-	case doubt != "":
-		c.Judgement, c.Why = trial.Inconclusive, doubt
-	case g.First, g.onlyFits():
-		c.Judgement, c.Why = trial.Pass, "every SLO held"
-	case g.Baseline == nil:
-		c.Judgement, c.Why = trial.Pass, "every SLO held; there is no baseline to compare with"
-	default:
-		c.Judgement, c.Why = trial.Pass, "every SLO held, and nothing got worse than the baseline beyond the noise"
-		if c.Unseen = unseen(c.Differences, trials); c.Unseen == "" && len(g.growthAllowed()) == 0 && g.MayGoOn(g.Tuning.Confirm) {
-			c.Unseen = "The growth of memory was not compared, as the baseline has no soak of the usual length. Make one with \"plimsoll check\""
-		}
-		c.Why = strings.TrimSuffix(c.Why+". "+c.Unseen, ". ")
-	}
-	return c
-}
-
-func (c *Check) note(format string, args ...any) {
-	c.Notes = append(c.Notes, fmt.Sprintf(format, args...))
-}
-
-// find is called for errors first, then for Growth and TooLarge, which may be warnings.
-func (c *Check) find(rule Rule, isError bool, container, text string, trials []trial.Trial) {
-	f := Finding{Rule: rule, Error: isError, Container: container, Text: text}
-	for _, t := range trials {
-		f.Trials = append(f.Trials, t.Number)
-	}
-	c.Findings = append(c.Findings, f)
-}
-
-// judge adds a finding if a trial with this purpose failed for good, or more failed than passed.
-func (c *Check) judge(trials []trial.Trial, purpose trial.Purpose, name string) (doubt string) {
-	of := map[trial.Judgement][]trial.Trial{}
-	for _, t := range trials {
-		if t.Step.Purpose == purpose {
-			of[t.Verdict.Judgement] = append(of[t.Verdict.Judgement], t)
-		}
-	}
-	passed, failed, unclear := of[trial.Pass], of[trial.Fail], of[trial.Inconclusive]
-	switch {
-	case slices.ContainsFunc(failed, isFinal) || len(failed) > len(passed):
-		last, container := failed[len(failed)-1].Verdict, ""
-		if last.Culprit != nil {
-			container = last.Culprit.Container
-		}
-		if purpose == trial.Shape {
-			last.Why = name + ": " + last.Why
-		}
-		c.find(Failed, true, container, last.Why, failed)
-	case len(failed) > 0:
-		return fmt.Sprintf("trial %d failed (%s), but the same trial also passed: too noisy to tell", failed[0].Number, failed[0].Verdict.Why)
-	case len(passed) == 0 && len(unclear) == 0:
-		return "there was no time for " + name
-	case len(passed) == 0:
-		return name + " could not be judged: " + unclear[len(unclear)-1].Verdict.Why
-	}
-	return ""
-}
-
-// compare adds what is worse than the baseline. doubt says why the check can't pass by it.
-func (c *Check) compare(g Goal, trials []trial.Trial) (doubt string) {
-	old, now := Comparable(g.Baseline), Comparable(trials)
-	all := Compare(old, now)
-	c.Differences = all.Differences
-	if len(all.Differences) == 0 {
-		return "the baseline has no complete trial of the same scenarios to compare with"
-	}
-	var smallest []string
-	starved := ""
-	for _, t := range now {
-		starved = cmp.Or(starved, t.Observation.Starved())
-	}
-	for _, d := range all.Differences {
-		if d.Worse && starved != "" && d.Metric != "working set" {
-			doubt = fmt.Sprintf("%s, so this may not be the service's fault: %s", starved, d)
-		} else if d.Worse {
-			c.find(Regression, true, d.Container, d.String(), now)
-		}
-		if d.Main() {
-			smallest = append(smallest, d.Name()+" "+d.Size(d.SmallestWorse))
-		}
-	}
-	for _, is := range now[0].Step.Settings {
-		if was, ok := old[0].Step.Settings.Of(is.Container); ok && !sameLimits(was, is) {
-			c.note("%s now has limits of %s and %s; the baseline had %s and %s", is.Container, trial.CPU.Text(int64(is.CPULimit)),
-				trial.Memory.Text(int64(is.MemoryLimit)), trial.CPU.Text(int64(was.CPULimit)), trial.Memory.Text(int64(was.MemoryLimit)))
-		}
-	}
-	if own, _ := split(old); len(own) < mostTrials {
-		c.note("only %s of the baseline can be compared; with %d, smaller changes would show",
-			units.Count(len(own), "trial"), mostTrials)
-	}
-	c.Notes = append(c.Notes, all.Notes...)
-	c.note("smallest regressions that these trials can show: %s", strings.Join(smallest, ", "))
-	if len(all.Gone) > 0 {
-		return fmt.Sprintf("container %s of the baseline no longer exists, so its figures are not compared; make a new baseline", strings.Join(all.Gone, ", "))
-	}
-	return doubt
-}
-
-// findGrowth judges the last soak.
-func (c *Check) findGrowth(trials []trial.Trial) {
-	for _, t := range slices.Backward(trials) {
-		if t.Step.Purpose != trial.Confirm || t.Verdict.Judgement == trial.Inconclusive {
-			continue
-		}
-		for _, g := range t.Verdict.Growth {
-			switch {
-			case slices.ContainsFunc(c.Findings, func(f Finding) bool { return strings.HasPrefix(f.Text, g.Why) }): // as a new leak
-			case g.Trend == trial.Grows:
-				c.find(Growth, false, g.Container, g.Why, []trial.Trial{t})
-			case g.Trend == trial.Unclear && g.Metric == metric.MemoryUse && t.Verdict.Judgement == trial.Pass:
-				c.note("%s", g.Why)
-			}
-		}
-		return
-	}
 }
 
 const largeFactor = 2 // our own choice: tune leaves 5–30% above the need

@@ -106,12 +106,13 @@ func growingBy(perHour float64, seconds int) trial.Trial {
 func TestCheckWarnsOfGrowth(t *testing.T) {
 	g := checkGoal()
 	g.Baseline = fourTrials()
-	trials, check := ran(t, g, growingBy(30, 600))
+	trials, check := ran(t, g, growingBy(25, 600))
 	if check.Judgement != trial.Pass || len(check.Findings) != 1 {
 		t.Fatalf("%s: %s %+v", check.Judgement, check.Why, check.Findings)
 	}
 	f := check.Findings[0]
-	if f.Rule != Growth || f.Error || f.Container != "app" || f.Trials[0] != trials[0].Number || !strings.Contains(f.Text, "30Mi") {
+	if f.Rule != Growth || f.Error || f.Container != "app" || f.Trials[0] != trials[0].Number ||
+		!strings.Contains(f.Text, "25Mi") {
 		t.Errorf("%+v", f)
 	}
 	_, check = ran(t, g, growingBy(30, 100))

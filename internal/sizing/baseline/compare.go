@@ -69,7 +69,8 @@ func Of(result *trial.Result, trials []trial.Trial) []trial.Trial {
 	}
 	// A load of another shape than its scenario's compares with nothing. Nor does a soak that went on: its service was warmer and fuller.
 	all := slices.DeleteFunc(at.At(trials), func(t trial.Trial) bool {
-		return t.Step.Purpose == trial.Burst || t.Step.Purpose == trial.Scaling || t.WentOn()
+		return t.Step.Purpose == trial.Burst || t.Step.Purpose == trial.Scaling ||
+			t.Step.Purpose == trial.LiveData || t.WentOn()
 	})
 	// Nor does one that ran before its lengths were fitted.
 	last := map[string]*trial.Lengths{}

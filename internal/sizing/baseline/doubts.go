@@ -8,60 +8,8 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
-	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
-	"github.com/plimsoll/plimsoll/trial/metric"
 )
-
-// Memory may grow by fasterGrowth times as much as in the baseline, and by hourlyGrowth of its size on top: 5% in ten minutes.
-const fasterGrowth, hourlyGrowth = 1.5, 0.3
-
-// blindGrowth is allowed while the baseline is still to be measured.
-const blindGrowth = float64(30 * scenarios.MiB)
-
-// growthAllowed lacks the containers whose growth the baseline did not measure.
-func (g Goal) growthAllowed() map[string]float64 {
-	allowed := map[string]float64{}
-	if g.Baseline == nil && g.BaselineFollows {
-		for _, c := range g.Before {
-			allowed[c.Container] = blindGrowth
-		}
-	}
-	for _, t := range Comparable(g.Baseline) {
-		for _, was := range t.Verdict.Growth {
-			for _, c := range replicas(t.Observation, was.Container) {
-				if t.Step.Soak() && was.Metric == metric.MemoryUse && was.PerHour != nil && c.WorkingSet != nil {
-					allowed[c.Container] = max(allowed[c.Container], fasterGrowth*max(*was.PerHour, 0)+hourlyGrowth*float64(*c.WorkingSet))
-				}
-			}
-		}
-	}
-	return allowed
-}
-
-// compareGrowth judges the soaks. If one has settled, only steady growth in another is a doubt.
-func (c *Check) compareGrowth(g Goal, trials []trial.Trial) (doubt string) {
-	settled := false
-	for _, t := range Comparable(trials) {
-		if !t.Step.Soak() {
-			continue
-		}
-		t.Step.GrowthAllowed = g.growthAllowed()
-		growing := trial.UnsettledIn(g.Goal, t.Step, t.Observation)
-		if len(growing) == 0 {
-			settled, doubt = true, ""
-		}
-		for _, u := range growing {
-			if u.IsNewLeak(t.Step, t.Observation.Window) {
-				c.find(Growth, true, u.Container, u.String()+"; that is faster than in the baseline", []trial.Trial{t})
-				return ""
-			} else if u.Steady || !settled {
-				doubt = u.String() + ". To tell whether that is a new leak, the soak needs \"for: auto\" and more time (--max-time)"
-			}
-		}
-	}
-	return doubt
-}
 
 // mustSee is the change for the worse that a check should be able to rule out; 0: it need not.
 func mustSee(d Difference) float64 {

@@ -10,7 +10,7 @@ func (loaded) expect(g Goal) (int, time.Duration) {
 	if g.First {
 		return 1, LeastTime(g)
 	}
-	if g.onlyFits() {
+	if g.checksRelease() {
 		return 2 + len(g.Further()), LeastTime(g)
 	}
 	repeated := g.Scenario(g.Tuning.Probe).Duration() + g.Scenario(g.Tuning.Confirm).Duration()
@@ -37,5 +37,9 @@ func DefaultTime(g Goal) time.Duration { return checkerOf(g).defaultTime(g) }
 func (loaded) defaultTime(g Goal) time.Duration {
 	g.Goal = g.fitted(nil)
 	starts := aroundTrials + time.Duration(len(g.Scenarios))*time.Minute
-	return max(defaultTime, (2*LeastTime(g) + starts).Round(time.Minute))
+	least := defaultTime
+	if g.checksRelease() || g.BaselineFollows {
+		least = releaseTime
+	}
+	return max(least, (2*LeastTime(g) + starts).Round(time.Minute))
 }

@@ -13,6 +13,10 @@ type Misfit struct {
 	trial.Limit
 	// Why is a whole clause with the figures.
 	Why string
+	// OfLimit is true if the limit is too low, and false if the request is.
+	OfLimit bool
+	// Ratio is the need divided by today's value. It is infinite for a request that is not set.
+	Ratio float64
 }
 
 // Misfits returns the requests and limits of today that are too low for the measured usage, although the trials at
@@ -22,11 +26,19 @@ func Misfits(g trial.Goal, trials []trial.Trial) []Misfit {
 	var all []Misfit
 	for _, l := range g.Limits {
 		c := newContainer(g, evidenceOfCheck(g, l, trials))
-		if why := cmp.Or(c.limitMisfit(), c.requestMisfit(trials)); why != "" {
-			all = append(all, Misfit{l.Limit, why})
+		for _, m := range []Misfit{c.limitMisfit(), c.requestMisfit(trials)} {
+			if m.Why != "" {
+				m.Limit = l.Limit
+				all = append(all, m)
+			}
 		}
 	}
 	return all
+}
+
+// UseOfRequest returns the Ratio that a misfit of the request for l has, or would have. It is 0 if that is not known.
+func UseOfRequest(g trial.Goal, l trial.Limit, trials []trial.Trial) float64 {
+	return newContainer(g, evidenceOfCheck(g, trial.Searched{Limit: l}, trials)).requestMisfit(trials).Ratio
 }
 
 // evidenceOfCheck collects what is known about production's usage and about the container's heap from trials, which are
@@ -47,50 +59,58 @@ func evidenceOfCheck(g trial.Goal, l trial.Searched, trials []trial.Trial) Evide
 	return e
 }
 
-// limitMisfit returns a warning if today's memory limit is too low for the maximum heap, for the configured caches, or
-// for what production has used. A load test of a few minutes may pass despite that. Otherwise it returns "".
-func (c container) limitMisfit() string {
+// limitMisfit says whether today's memory limit is too low for the maximum heap, for the configured caches, or for what
+// production has used. A load test of a few minutes may pass despite that. Otherwise it returns the zero value.
+func (c container) limitMisfit() Misfit {
 	limit := c.goal.Before.Limit(c.Limit)
 	if c.Resource != trial.Memory || limit == 0 {
-		return ""
+		return Misfit{}
 	}
-	tooLow := fmt.Sprintf("the memory limit of %s is %s, but ", c.Container, c.Resource.Text(limit))
+	tooLow := func(need float64, why string) Misfit {
+		why = fmt.Sprintf("the memory limit of %s is %s, but %s", c.Container, c.Resource.Text(limit), why)
+		return Misfit{Why: why, OfLimit: true, Ratio: need / float64(limit)}
+	}
 	configured, names := c.configured()
 	switch used := c.mostUsed(); {
 	case c.Heap != nil && c.Ceiling(limit) > float64(limit):
-		return tooLow + fmt.Sprintf("its heap may grow to %s (%s)", c.text(c.Ceiling(limit)), c.Heap.Source)
+		heap := c.Ceiling(limit)
+		return tooLow(heap, fmt.Sprintf("its heap may grow to %s (%s)", c.text(heap), c.Heap.Source))
 	case configured >= float64(limit):
-		return tooLow + "its settings allow " + names
+		return tooLow(configured, "its settings allow "+names)
 	case used.Amount > limit:
-		return tooLow + used.text
+		return tooLow(float64(used.Amount), used.text)
 	}
-	return ""
+	return Misfit{}
 }
 
-// requestMisfit returns a sentence if the soak or the live Pods used clearly more than today's request, and ""
-// otherwise.
-func (c container) requestMisfit(trials []trial.Trial) string {
+// requestMisfit compares today's request with the usage in the soak and of the live Pods. The result has a Why only if
+// that usage is clearly higher.
+func (c container) requestMisfit(trials []trial.Trial) (m Misfit) {
 	used := c.usedInLastSoak(trials)
 	who := "it"
 	if live := c.Production.Usage; float64(live.Amount) > used {
 		used = float64(live.Amount)
 		who = live.Source
 	}
+	if used == 0 {
+		return m
+	}
 	request := cmp.Or(c.goal.Before.Request(c.Limit), c.goal.Before.Limit(c.Limit))
+	m.Ratio = used / float64(request)
 	switch {
-	case request == 0 && used > 0:
-		return fmt.Sprintf("%s has no %s request, and %s used %s", c.Container, c.Resource.Name(), who, c.text(used))
-	case used > float64(request)*(1+c.headroom/2):
-		return fmt.Sprintf("the %s request of %s is %s, but %s used %s",
+	case request == 0:
+		m.Why = fmt.Sprintf("%s has no %s request, and %s used %s", c.Container, c.Resource.Name(), who, c.text(used))
+	case m.Ratio > 1+c.headroom/2:
+		m.Why = fmt.Sprintf("the %s request of %s is %s, but %s used %s",
 			c.Resource.Name(), c.Container, c.Resource.Text(request), who, c.text(used))
 	}
-	return ""
+	return m
 }
 
-// usedInLastSoak returns what the warm container used in the last soak that passed, or 0 if that is not known.
+// usedInLastSoak returns what the warm container used in the last whole soak, or 0 if that is not known.
 func (c container) usedInLastSoak(trials []trial.Trial) float64 {
 	for _, t := range slices.Backward(trials) {
-		if t.Step.Soak() && t.Verdict.Judgement == trial.Pass {
+		if t.Step.Soak() && (t.Verdict.Judgement == trial.Pass || t.Observation.Complete) {
 			return UsedIn(c.goal, t, c.Limit)
 		}
 	}

@@ -35,7 +35,8 @@ func TestCheckFailsOnlyANewLeak(t *testing.T) {
 		earlier, _ := checkOf(t, s, goal, nil, 1)
 		s, _ = leaking(t, c.now)
 		trials, check := checkOf(t, s, goal, earlier, 2)
-		if soak := trials[0].Observation.Window; check.Judgement != c.want || (soak >= 5*time.Minute) != (c.want == trial.Fail) || soak > 6*time.Minute {
+		if soak := trials[0].Observation.Window; check.Judgement != c.want || (soak > 3*time.Minute) != (c.now > 0) ||
+			soak > 5*time.Minute {
 			t.Errorf("from %vMi to %vMi an hour, after a soak of %v: %s: %s", c.before, c.now, soak, check.Judgement, check.Why)
 		}
 	}

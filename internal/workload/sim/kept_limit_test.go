@@ -109,7 +109,7 @@ func TestASoakWaitsOnlyForWhatCanChangeAValue(t *testing.T) {
 	}{
 		"noise":                       {change: func(*Container) {}, confirmed: true},
 		"a cache without a live Pod":  {change: cache, waits: true, confirmed: true},
-		"a slow leak":                 {change: leaks(150 * scenarios.MiB), live: true, confirmed: true, named: "grows by"},
+		"a slow leak":                 {change: leaks(150 * scenarios.MiB), live: true, named: "memory leaks"},
 		"a leak that fills the limit": {change: leaks(600 * scenarios.MiB), live: true, waits: true, named: "grows by"},
 	} {
 		r := byDefault(c.change)

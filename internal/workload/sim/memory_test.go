@@ -21,7 +21,15 @@ func openSoak(change func(*Container)) *Runner {
 	r := New(f)
 	r.Goal.FillsHeaps = true
 	change(&r.service.Containers[0])
+	acceptCache(r)
 	return r
+}
+
+// acceptCache gives the goal the key that a team sets if its cache fills for longer than a search waits by itself.
+func acceptCache(r *Runner) {
+	if r.service.Containers[0].LeakMost > 0 {
+		r.Goal.Tuning.Check.AcceptedGrowth = 2 * scenarios.GiB
+	}
 }
 
 // fills adds so much memory in so many minutes at the rate of the file.

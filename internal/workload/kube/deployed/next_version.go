@@ -35,7 +35,7 @@ type NextVersion struct {
 	Images map[string]string
 	// ChartLine says for the plan how a chart was rendered. It is empty for other manifests.
 	ChartLine string
-	// ID tells versions apart, so that two pull requests can be tested at the same time.
+	// ID tells versions apart, so that a search resumes only for the version that it was begun with.
 	ID string
 	// elsewhere are the objects that inNamespace has taken out of Others.
 	elsewhere []unstructured.Unstructured
@@ -86,16 +86,31 @@ func (v *NextVersion) OnlyElsewhere(kind, name string) string {
 	return ""
 }
 
-// CopyName returns the name of the copy that tests this version of object. The version may be nil. If the test brings
-// something along, each call returns another name, so that two tests of equal manifests can run at the same time.
+// CopyName returns the name of the copy that tests this version of object. The version may be nil. Otherwise each
+// call returns another name, so that two tests of equal manifests can run at the same time.
 func (v *NextVersion) CopyName(object string) string {
 	if v == nil {
 		return CopyName(object)
 	}
+	return CopyName(object + "-" + strings.ToLower(rand.Text()[:8]))
+}
+
+// AsDeployed returns the deployed version of the same workload, with all that the test of v brings along. The
+// ConfigMaps are those of the namespace, because a change may have edited the ones in the manifests.
+func (v *NextVersion) AsDeployed() *NextVersion {
+	deployed := &NextVersion{Throwaways: v.Throwaways, Jobs: v.Jobs, ForTests: v.ForTests}
 	if len(v.Brought()) > 0 {
-		return CopyName(object + "-" + strings.ToLower(rand.Text()[:8]))
+		deployed.Others = slices.DeleteFunc(slices.Clone(v.Others), func(o unstructured.Unstructured) bool {
+			return o.GetKind() == "ConfigMap"
+		})
+		for i, o := range deployed.Others {
+			if o.GetNamespace() == v.namespace() { // without the workload, nothing says that they belong to it
+				deployed.Others[i] = *o.DeepCopy()
+				deployed.Others[i].SetNamespace("")
+			}
+		}
 	}
-	return CopyName(object + "-" + v.ID)
+	return deployed
 }
 
 // objectsOfKind returns the objects of one kind that the manifests bring. The version may be nil.

@@ -1,0 +1,28 @@
+package release
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/apply/gitops"
+	"github.com/plimsoll/plimsoll/internal/input"
+)
+
+// Diff returns the patch that gives the manifests at source the values of the search that is saved at report. It is
+// what "apply --to --dry-run" prints. Without a source that can be edited, the current folder is searched.
+func (c Config) Diff(ctx context.Context, source, report string, lookupEnv func(string) (string, bool),
+) (string, error) {
+	var diff strings.Builder
+	to := gitops.Config{SetFlags: c.SetFlags, DryRun: true, LookupEnv: lookupEnv, Out: &diff, Say: func(string) {}}
+	if to.Path = source; source == "" || source == input.Stdin {
+		to.Path = "."
+	}
+	if err := gitops.Apply(ctx, to, []string{report}); err != nil {
+		return "", err
+	}
+	if diff.Len() == 0 {
+		return "", errors.New("a search has passed at today's values")
+	}
+	return diff.String(), nil
+}

@@ -1,0 +1,217 @@
+package sim
+
+import (
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+	"github.com/plimsoll/plimsoll/tuner"
+)
+
+// version is a simulated release with its requests and limits.
+type version struct {
+	Service
+	goal trial.Goal
+}
+
+// healthyVersion returns a release that uses 100m and 100Mi, and requests 150m and 160Mi under a limit of 512Mi.
+func healthyVersion(t *testing.T, changes ...func(*version)) version {
+	t.Helper()
+	service, goal := leaking(t, 0)
+	goal.Before[0].Resources = scenarios.Resources{
+		CPURequest: 150, MemoryRequest: 160 * scenarios.MiB, MemoryLimit: 512 * scenarios.MiB,
+	}
+	goal.Release = &trial.Release{}
+	goal.FillsHeaps = true
+	service.Containers[0].Base = 10 * time.Millisecond
+	v := version{service, goal}
+	for _, change := range changes {
+		if change != nil {
+			change(&v)
+		}
+	}
+	return v
+}
+
+// runner returns a runner of the version that knows when its soaks may end.
+func (v version) runner(seed uint64) *Runner {
+	r := NewRunner(v.Service, v.goal.Scenarios, seed)
+	r.Goal = v.goal
+	return r
+}
+
+// checkBeside runs the check of a release with each trial repeated on the version before.
+func checkBeside(t *testing.T, before, after version, seed uint64) ([]trial.Trial, baseline.Check) {
+	t.Helper()
+	tested := after.runner(seed)
+	other := before.runner(seed + 1)
+	g := baseline.Goal{Goal: after.goal, Versus: "the target branch", BaselineGoal: &before.goal}
+	g.MaxTime = baseline.DefaultTime(g)
+	next := func(trials []trial.Trial) (trial.Step, bool) { return baseline.Next(g, trials, tested.Elapsed()) }
+	trials, err := trial.RunAll(t.Context(), g.Goal, next, tested, tested.Elapsed, func(done trial.Trial) error {
+		step := done.Step
+		step.Settings = before.goal.Before
+		step.ToTheEnd = true
+		repeated, err := trial.RunTrial(t.Context(), before.goal, step, done.Number, other, other.Elapsed)
+		g.Baseline = append(g.Baseline, repeated)
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return trials, baseline.Conclude(g, trials, nil)
+}
+
+// leaksBy returns a change that makes a version keep so many Mi an hour, up to most. 0 is without an end.
+func leaksBy(miPerHour float64, most scenarios.Bytes) func(*version) {
+	return func(v *version) {
+		v.Containers[0].Leak = scenarios.Bytes(miPerHour * float64(scenarios.MiB) / 3600 / v.Rate)
+		v.Containers[0].LeakMost = most * scenarios.MiB
+	}
+}
+
+// both returns a change that makes all of these changes.
+func both(changes ...func(*version)) func(*version) {
+	return func(v *version) {
+		for _, change := range changes {
+			change(v)
+		}
+	}
+}
+
+func usesCPU(millicores float64) func(*version) {
+	return func(v *version) { v.Containers[0].Usage = millicores }
+}
+
+func repliesIn(p99 time.Duration) func(*version) {
+	return func(v *version) { v.Containers[0].Base = p99 }
+}
+
+func hasHeap(mi scenarios.Bytes) func(*version) {
+	return func(v *version) {
+		size := mi * scenarios.MiB
+		v.goal.Heaps = []trial.Heap{{Container: v.goal.Before[0].Container, Source: "a flag", Least: size, Most: size}}
+	}
+}
+
+func runsAJVM(v *version) {
+	c := &v.Containers[0]
+	c.Anon = 20 * scenarios.MiB
+	c.BesideHeap = 60 * scenarios.MiB
+	c.HeapShare = 0.5
+}
+
+func TestAReleaseAnswersForWhatItChanges(t *testing.T) {
+	strict := func(v *version) { v.goal.Tuning.Check.FailOnChange = true }
+	accepts := func(v *version) { v.goal.Tuning.Check.AcceptedGrowth = 150 * scenarios.MiB }
+	tooLarge := func(v *version) { v.Containers[0].Anon = 600 * scenarios.MiB }
+	requestsLess := func(v *version) { v.goal.Before[0].CPURequest = 50 }
+	for name, c := range map[string]struct {
+		before, after func(*version)
+		// fails is the rule of the first error. shared and worse are parts of the note and of the clear change.
+		fails         baseline.Rule
+		shared, worse string
+		searches      bool
+	}{
+		"no change":               {},
+		"a cache that fills":      {after: leaksBy(600, 15)},
+		"a slow leak":             {after: leaksBy(100, 0), fails: baseline.Growth},
+		"a leak in a JVM":         {before: runsAJVM, after: both(runsAJVM, leaksBy(100, 0)), fails: baseline.Growth},
+		"a JVM without a leak":    {before: runsAJVM, after: runsAJVM},
+		"a leak past the request": {after: leaksBy(2048, 0), fails: baseline.Growth, worse: "memory"},
+		"an accepted growth":      {after: both(leaksBy(100, 0), accepts)},
+		"more than is accepted":   {after: both(leaksBy(300, 0), accepts), fails: baseline.Growth},
+		"a leak of both":          {before: leaksBy(100, 0), after: leaksBy(100, 0), shared: "grows by"},
+		"a faster leak":           {before: leaksBy(100, 0), after: leaksBy(300, 0), fails: baseline.Growth},
+		"more CPU that fits":      {after: usesCPU(130), worse: "30% more CPU"},
+		"the same, if strict":     {after: both(usesCPU(130), strict), fails: baseline.Regression, worse: "CPU"},
+		"slower replies":          {after: repliesIn(140 * time.Millisecond), worse: "14 times as long"},
+		"CPU above the request":   {after: usesCPU(250), fails: baseline.TooSmall, worse: "CPU", searches: true},
+		"a lower request":         {after: requestsLess, fails: baseline.TooSmall, searches: true},
+		"both above the request":  {before: usesCPU(250), after: usesCPU(260), shared: "CPU request"},
+		"one just above it":       {before: usesCPU(160), after: usesCPU(170), shared: "CPU request"},
+		"a heap of both":          {before: hasHeap(600), after: hasHeap(600), shared: "heap may grow"},
+		"a larger heap": {before: hasHeap(400), after: hasHeap(600), fails: baseline.TooSmall,
+			searches: true},
+		"a kill":       {after: tooLarge, fails: baseline.Failed, searches: true},
+		"a missed SLO": {after: repliesIn(400 * time.Millisecond), fails: baseline.Failed, worse: "as long"},
+		"an SLO that both miss": {before: repliesIn(300 * time.Millisecond), after: repliesIn(300 * time.Millisecond),
+			shared: "p99"},
+		"a leak behind that SLO": {before: repliesIn(300 * time.Millisecond),
+			after: both(repliesIn(300*time.Millisecond), leaksBy(200, 0)), fails: baseline.Growth, shared: "p99"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			trials, check := checkBeside(t, healthyVersion(t, c.before), healthyVersion(t, c.after), 1)
+			if (c.fails == "") != (check.Judgement == trial.Pass) || (c.fails != "" && !check.FailsBy(c.fails)) {
+				t.Errorf("%s after %d trials: %s", check.Judgement, len(trials), check.Why)
+			}
+			var shared string
+			for _, f := range check.Findings {
+				if f.Shared {
+					shared += f.Text
+				}
+			}
+			for got, want := range map[*string]string{&shared: c.shared, new(check.ClearChange()): c.worse} {
+				if (*got == "") != (want == "") || !strings.Contains(*got, want) {
+					t.Errorf("got %q, want %q", *got, want)
+				}
+			}
+			if got := check.NeedsHigherValues(trials); got != c.searches {
+				t.Errorf("a search follows: %v", got)
+			}
+		})
+	}
+}
+
+// The services differ in their noise, and in how close they are to their requests and to their SLO.
+func TestAnUnchangedReleaseIsNeverRed(t *testing.T) {
+	random := rand.New(rand.NewPCG(14, 1))
+	for i := range uint64(100) {
+		usage := 100 + 100*random.Float64()
+		p99 := time.Duration((20 + 250*random.Float64()) * float64(time.Millisecond))
+		noise := random.Float64()
+		v := healthyVersion(t, usesCPU(usage), repliesIn(p99), func(v *version) {
+			v.LatencyNoise = 0.1 * noise
+			v.UsageNoise = 0.03 * noise
+			v.MemoryNoise = 0.03 * noise
+			v.Jitter = 0.01 * noise
+		})
+		if _, check := checkBeside(t, v, v, 2*i); check.Judgement != trial.Pass {
+			t.Errorf("%.0fm, a p99 of %v, noise %.2f: %s: %s", usage, p99, noise, check.Judgement, check.Why)
+		}
+	}
+}
+
+func TestASearchGoesOnFromTheSoakOfACheck(t *testing.T) {
+	after := healthyVersion(t, usesCPU(250))
+	checked, _ := checkBeside(t, healthyVersion(t), after, 1)
+	after.goal.Tuning.RaiseOnly = true
+	r := after.runner(3)
+	trials, last, err := tuner.Search(t.Context(), after.goal, tuner.FromCheck(after.goal, checked), r, r.Elapsed,
+		func(trial.Trial) error { return nil })
+	if err != nil || !last.Result.Verified || last.Result.Settings[0].CPURequest < 250 {
+		t.Fatalf("%v: %s: %v", err, last.Reason, last.Result.Settings)
+	}
+	if slices.ContainsFunc(trials[1:], func(t trial.Trial) bool { return t.Step.Soak() }) {
+		t.Errorf("the soak was repeated, in %d trials", len(trials))
+	}
+}
+
+func TestASearchStopsOnALeak(t *testing.T) {
+	for perHour, within := range map[float64]time.Duration{100: 13 * time.Minute, 2048: 13 * time.Minute} {
+		v := healthyVersion(t, leaksBy(perHour, 0))
+		v.goal.Tuning.MaxTime = 30 * time.Minute
+		r := v.runner(1)
+		ignore := func(trial.Trial) error { return nil }
+		trials, last, err := tuner.Search(t.Context(), v.goal, nil, r, r.Elapsed, ignore)
+		wasKilled := slices.ContainsFunc(trials, func(t trial.Trial) bool { return len(t.Observation.Kills) > 0 })
+		if err != nil || last.Result.Leak == nil || last.Result.Verified || wasKilled || r.Elapsed() > within {
+			t.Errorf("%vMi an hour, after %v: %v: %s", perHour, r.Elapsed(), err, last.Reason)
+		}
+	}
+}

@@ -1,0 +1,215 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/display/document"
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+const (
+	// commentWords is the most that a comment has beside its diff. It leaves room for the link to the report.
+	commentWords = 145
+	// causeWords is the most that one cause or one note takes of them.
+	causeWords = 32
+	// commentRows is the most that the table of a comment has.
+	commentRows = 6
+)
+
+// Comment writes the result of a check for a pull request: the verdict, one table and the diff to commit. The result of
+// any other command is written as Markdown does.
+func Comment(w io.Writer, r Run) error {
+	if r.Check == nil {
+		return Markdown(w, r)
+	}
+	change := changeOf(r)
+	parts := []string{"## " + document.Escape(firstLine(r)) + "\n"}
+	if r.Simulated {
+		parts = append(parts, "> **"+document.Escape(simulatedText)+"**\n")
+	}
+	parts = append(parts, document.Escape(whatWasCompared(r))+"\n")
+	if table := commentTable(r); len(table.Rows) > 0 {
+		parts = append(parts, table.Markdown())
+	}
+	var end string
+	if change.Diff != "" {
+		end = "It has passed with these values. Commit them:\n"
+	}
+	for _, note := range commentNotes(r) {
+		if note = document.Escape(note) + "\n"; wordsIn(append(parts, note, end)...) <= commentWords {
+			parts = append(parts, note)
+		}
+	}
+	if change.Diff != "" {
+		parts = append(parts, end, document.Verbatim("diff", change.Diff))
+	}
+	return write(w, strings.Join(parts, "\n"))
+}
+
+// CommentOnError writes the comment for a check that has ended with this message before its first trial.
+func CommentOnError(w io.Writer, message string) error {
+	const longestLog = 25
+	first, rest, _ := strings.Cut(strings.TrimSpace(message), "\n")
+	text := "## The load test could not begin: " + document.Escape(firstWords(first, 2*causeWords)) + "\n"
+	if lines := strings.Split(rest, "\n"); rest != "" {
+		text += "\n" + document.Verbatim("text", strings.Join(lines[max(len(lines)-longestLog, 0):], "\n")+"\n")
+	}
+	return write(w, text)
+}
+
+// firstLine returns the verdict of a check, with its cause unless the check has passed.
+func firstLine(r Run) string {
+	if r.Check.Judgement == trial.Pass || r.Check.FailsBy(baseline.Regression) {
+		return headline(r)
+	}
+	return headline(r) + ": " + firstWords(cmp.Or(wrongReplies(r), r.Check.Why), causeWords)
+}
+
+// wrongReplies returns the share of failed requests and their usual status, if a check has failed by errors that no
+// limit explains. Otherwise it returns "". The verdict of the trial also quotes a reply, which is too long for a line.
+func wrongReplies(r Run) string {
+	t, found := lastOf(r.Trials, func(t trial.Trial) bool { return t.Verdict.Why == r.Check.Why })
+	if !found || t.Verdict.Mode != trial.Errors || t.Verdict.Culprit != nil {
+		return ""
+	}
+	load := t.Observation.Load
+	counts := map[int]int64{}
+	var usual int
+	for _, kind := range load.Kinds {
+		for _, status := range slices.Sorted(maps.Keys(kind.Statuses)) {
+			counts[status] += kind.Statuses[status]
+			if status >= 400 && counts[status] > counts[usual] {
+				usual = status
+			}
+		}
+	}
+	if usual == 0 {
+		return ""
+	}
+	failed := 1 - float64(load.Outcomes["ok"])/float64(load.Hits)
+	return fmt.Sprintf("%s of the requests got an error, mostly the status %d", units.Percent(failed), usual)
+}
+
+// commentNotes returns the sentences that follow the table, the most important first.
+func commentNotes(r Run) (notes []string) {
+	add := func(before, text, after string) {
+		if text != "" {
+			notes = append(notes, before+firstWords(text, causeWords)+"."+after)
+		}
+	}
+	first := func(matches func(baseline.Finding) bool) string {
+		f, _ := lists.Find(r.Check.Findings, matches)
+		return f.Text
+	}
+	change := changeOf(r)
+	add("This pull request changes its own test: ", units.FirstOf(change.ChangedKeys, 5), "")
+	if r.Check.FailsBy(baseline.Growth) {
+		notes = append(notes, leakAdvice)
+	}
+	add("No values were found: ", change.WhyNoDiff, "")
+	add("It was judged alone, because the version before could not be measured: ", change.WhyAlone, "")
+	add("Both versions have this risk: ", first(func(f baseline.Finding) bool { return f.Shared }), "")
+	add("Watch this: ", first(func(f baseline.Finding) bool {
+		return f.Rule == baseline.Growth && !f.Error && !f.Shared
+	}), "")
+	return notes
+}
+
+// commentTable returns the main figures of both versions, or of the tested version if it was judged alone.
+func commentTable(r Run) document.Table {
+	all := r.Check.Differences
+	isCompared := len(all) > 0
+	if !isCompared {
+		all = baseline.Figures(r.Trials)
+	}
+	t := document.Table{Head: []string{"", "Before", "After", "Change"}, Amounts: true}
+	if !isCompared {
+		t.Head = []string{"", "This version"}
+	}
+	add := func(name, before, after, change string) {
+		if isCompared {
+			t.Add(Clean(name), before, after, change)
+		} else {
+			t.Add(Clean(name), after)
+		}
+	}
+	for _, d := range shownInComment(r, all) {
+		before, after := d.Means()
+		change := strings.Replace(strings.TrimSuffix(differenceChange(d), " worse"), "~", "within the noise", 1)
+		add(rowName(r, d.Figure), before, after, change)
+	}
+	for _, g := range changeOf(r).Growth {
+		if g.Container == mainContainer(r) && len(t.Rows) > 0 {
+			figure := baseline.Figure{Metric: "growth per hit", Container: g.Container}
+			add(rowName(r, figure), growthText(g.Before, g.Noise), growthText(&g.After, g.Noise), "")
+		}
+	}
+	return t
+}
+
+// shownInComment returns the response times, the usage of the main container, and what else has got worse.
+func shownInComment(r Run, all []baseline.Difference) []baseline.Difference {
+	isUsual := func(d baseline.Difference) bool {
+		return (d.Main() || d.Metric == "p50 response time") && (d.Container == "" || d.Container == mainContainer(r))
+	}
+	usual := slices.DeleteFunc(slices.Clone(all), func(d baseline.Difference) bool { return !isUsual(d) })
+	worse := slices.DeleteFunc(slices.Clone(all), func(d baseline.Difference) bool { return isUsual(d) || !d.Worse })
+	shown := slices.Concat(usual, worse)
+	return shown[:min(len(shown), commentRows-1)]
+}
+
+// mainContainer returns the container that the first finding blames, or else the first that is tuned.
+func mainContainer(r Run) string {
+	if f := r.Check.Findings; len(f) > 0 && f[0].Error && f[0].Container != "" {
+		return f[0].Container
+	}
+	if len(r.Goal.Limits) == 0 {
+		return ""
+	}
+	return r.Goal.Limits[0].Container
+}
+
+// rowName returns the name of a figure, with its container only if the Pod has several.
+func rowName(r Run, f baseline.Figure) string {
+	if len(r.Goal.Before) == 1 {
+		f.Container = ""
+	}
+	return strings.Replace(f.Name(), "working set", "memory", 1)
+}
+
+// growthText returns the bytes by which memory grew with each request, or "none" if that is within the noise.
+func growthText(bytes *float64, noise float64) string {
+	switch {
+	case bytes == nil:
+		return "not known"
+	case *bytes < noise:
+		return "none"
+	case *bytes < 10*float64(scenarios.KiB):
+		return fmt.Sprintf("%.0f bytes", *bytes)
+	}
+	return fmt.Sprintf("%.0fKi", math.Round(*bytes/float64(scenarios.KiB)))
+}
+
+// firstWords returns text in one line, without its last full stop, and cut after so many words.
+func firstWords(text string, most int) string {
+	words := strings.Fields(text)
+	if len(words) > most {
+		return strings.Join(words[:most], " ") + " …"
+	}
+	return strings.TrimSuffix(strings.Join(words, " "), ".")
+}
+
+// wordsIn returns the number of words in parts of Markdown. The lines of a table are not words.
+func wordsIn(parts ...string) int {
+	return len(strings.Fields(strings.ReplaceAll(strings.Join(parts, " "), "|", " ")))
+}

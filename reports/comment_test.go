@@ -1,0 +1,67 @@
+package reports
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// commentOn returns the comment on a release whose check has this result.
+func commentOn(t *testing.T, c baseline.Check) string {
+	t.Helper()
+	r := Run{Check: &c, Goal: trial.Goal{Release: &trial.Release{}, Before: trial.Settings{{Container: "app"}}}}
+	var text strings.Builder
+	if err := Comment(&text, r); err != nil {
+		t.Fatal(err)
+	}
+	return text.String()
+}
+
+func TestTheFirstLineOfACommentHasTheVerdictAndItsCause(t *testing.T) {
+	slower := baseline.Difference{
+		Figure: baseline.Figure{Metric: "p50 response time", Unit: "seconds"},
+		Before: 0.01, After: 0.14, Change: 13, Worse: true,
+	}
+	failed := func(rule baseline.Rule, why string) baseline.Check {
+		return baseline.Check{Judgement: trial.Fail, Why: why, Findings: []baseline.Finding{{Rule: rule, Error: true}}}
+	}
+	for want, c := range map[string]baseline.Check{
+		"This version fits its requests and limits": {Judgement: trial.Pass},
+		"Replies take 14 times as long, but this version fits its requests and limits": {
+			Judgement: trial.Pass, Differences: []baseline.Difference{slower},
+		},
+		"This version fits its requests and limits, but its scenario file has changed": {
+			Judgement: trial.Pass, Change: &baseline.ChangeFacts{ChangedKeys: []string{"slos"}},
+		},
+		"This version adds no risk to the version before": {
+			Judgement: trial.Pass, Findings: []baseline.Finding{{Rule: baseline.TooSmall, Shared: true}},
+		},
+		"This version leaks memory: it grows":                       failed(baseline.Growth, "it grows"),
+		"This version fails its load test: errors &lt;b&gt;":        failed(baseline.Failed, "errors\n<b>."),
+		"This version does not fit its requests and limits: a heap": failed(baseline.TooSmall, "a heap"),
+	} {
+		if got, _, _ := strings.Cut(commentOn(t, c), "\n"); got != "## "+want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestACommentStaysShortAndKeepsItsDiff(t *testing.T) {
+	const diff = "--- a/web.yaml\n+++ b/web.yaml\n   /app/start <a>\n ````\n"
+	long := strings.Repeat("word ", 500)
+	c := baseline.Check{
+		Judgement: trial.Fail, Why: long,
+		Findings: []baseline.Finding{{Rule: baseline.TooSmall, Error: true}, {Shared: true, Text: long}},
+		Change:   &baseline.ChangeFacts{Diff: diff, WhyAlone: long, ChangedKeys: strings.Fields(long)},
+	}
+	for range 20 {
+		figure := baseline.Figure{Metric: "CPU per hit", Container: "app", Unit: "cpu_seconds"}
+		c.Differences = append(c.Differences, baseline.Difference{Figure: figure, Change: 1, Worse: true})
+	}
+	prose, block, _ := strings.Cut(commentOn(t, c), "`````diff\n")
+	if wordsIn(prose) > commentWords || !strings.Contains(prose, "changes its own test") || block != diff+"`````\n" {
+		t.Errorf("%d words:\n%s\n%s", wordsIn(prose), prose, block)
+	}
+}
