@@ -1,7 +1,9 @@
 # Root may write the cgroup that limits the service.
 sudo=
 if [ "$(id -u)" != 0 ] && command -v sudo >/dev/null; then sudo='sudo -E'; fi
-check() { $sudo env "PATH=$PATH" "$PWD/.plimsoll/plimsoll" check --yes -o junit=.plimsoll/junit.xml "$@"; }
+check() {
+  $sudo env "PATH=$PATH" "$PWD/.plimsoll/plimsoll" check --yes --file "$traffic" -o junit=.plimsoll/junit.xml "$@"
+}
 if [ -n "$BEFORE" ]; then
   git worktree add -q -f --detach .plimsoll/before "$BEFORE"
   (cd .plimsoll/before && sh -ec "$BUILD") || echo "The commit before the change can't be built."
@@ -13,12 +15,14 @@ rm -f plimsoll-report/comment.md plimsoll-report/baseline.json
 if [ -n "$BEFORE" ]; then
   # A change: compare it with the baseline. If that is of another kind of machine, or says "worse", Plimsoll measures the
   # commit before the change on this machine too, and compares with that.
-  git fetch -q --depth 1 origin plimsoll-baseline && git show FETCH_HEAD:baseline.json >.plimsoll/baseline.json || echo "There is no baseline yet."
+  git fetch -q --depth 1 origin plimsoll-baseline@SUFFIX@ &&
+    git show FETCH_HEAD:baseline.json >.plimsoll/baseline.json || echo "There is no baseline yet."
   # If there was no file yet, or a broken one, today's serves both versions.
-  set -- --baseline .plimsoll/baseline.json --before .plimsoll/before/scenarios.yaml
-  usable() { .plimsoll/plimsoll validate .plimsoll/before/scenarios.yaml >/dev/null 2>&1; }
-  usable || { cp scenarios.yaml .plimsoll/before && usable; } || set -- # it needs files that the commit before the change does not have
-  check "$@" -o markdown=plimsoll-report/comment.md || code=$?
+  set -- --baseline .plimsoll/baseline.json --before ".plimsoll/before/$traffic"
+  usable() { .plimsoll/plimsoll validate ".plimsoll/before/$traffic" >/dev/null 2>&1; }
+  # It may need files that the commit before the change does not have.
+  usable || { cp "$traffic" ".plimsoll/before/$traffic" && usable; } || set --
+  check "$@" -o comment=plimsoll-report/comment.md || code=$?
 else
   # The default branch: measure a new baseline.
   check -o json=.plimsoll/baseline.json || code=$?

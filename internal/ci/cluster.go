@@ -3,7 +3,6 @@ package ci
 import (
 	"cmp"
 	_ "embed"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -18,6 +17,8 @@ var (
 	clusterGitHub string
 	//go:embed cluster_gitlab.yml
 	clusterGitLab string
+	//go:embed build.sh
+	buildImages string
 	//go:embed cluster.sh
 	clusterScript string
 	//go:embed allow_migration.sh
@@ -39,7 +40,7 @@ type Release struct {
 	Manifests, Object string
 	// Arguments are all files and folders of manifests. If it is empty, the pipeline reads Manifests.
 	Arguments []string
-	// Flags are further flags for check and tune, each after a space.
+	// Flags are further flags for check, each after a space.
 	Flags string
 	// File is the scenario file in the repository.
 	File string
@@ -57,7 +58,7 @@ type Release struct {
 	KindNamespace string
 }
 
-// Words returns the arguments of check and tune that name the manifests and the workload, quoted for a shell.
+// Words returns the arguments of check that name the manifests and the workload, quoted for a shell.
 func (r Release) Words() string {
 	words := slices.Clone(r.Arguments)
 	if len(words) == 0 {
@@ -71,17 +72,22 @@ func (r Release) Words() string {
 
 // Check refuses line breaks, and text that GitHub would take for an expression.
 func (r Release) Check() error {
-	written := r.Words() + r.Flags + r.File + r.Container + r.KindNamespace
-	if strings.Contains(written, "${{") || strings.ContainsAny(written, "\r\n") {
-		return errors.New("a pipeline can't hold a line break or ${{ in its arguments; edit the file yourself")
-	}
-	return nil
+	return checkWritten(r.Words() + r.Flags + r.File + r.Container + r.KindNamespace)
 }
+
+// noForks is a workflow rule of GitLab. Without it, the project's own jobs would run a fork's code with its variables.
+const noForks = `
+    - if: $CI_MERGE_REQUEST_IID && $CI_MERGE_REQUEST_SOURCE_PROJECT_ID != $CI_PROJECT_ID
+      when: never # the pipeline of a fork runs only in the fork, where it gets none of this project's variables`
 
 // ClusterStage returns the pipeline that tests each pull request in a cluster. ok is false if host is none of Stages.
 func ClusterStage(host string, install Install, r Release) (text []byte, ok bool) {
 	templates := map[string]string{"github": clusterGitHub, "gitlab": clusterGitLab}
+	suffix := suffixFor(r.File)
+	workflow := fmt.Sprintf(gitLabWorkflow, noForks)
 	if r.KindNamespace != "" {
+		suffix += "-kind" // a service may have both pipelines
+		workflow = fmt.Sprintf(gitLabWorkflow, "")
 		templates = map[string]string{"github": kindGitHub, "gitlab": kindGitLab}
 		if r.Build == "" && r.Image != "" && !hasTag(r.Image) { // no registry has an image of this commit
 			r.Build = `docker build --tag "$IMAGE" .`
@@ -97,7 +103,9 @@ func ClusterStage(host string, install Install, r Release) (text []byte, ok bool
 		r.Image += ":" + commit
 	}
 	script, variables, image := install.steps()
-	template = withLines(template, map[string]string{"VARIABLES": variables, "INSTALL": script, "TEST": r.script()})
+	template = withLines(template, map[string]string{
+		"WORKFLOW": workflow, "VARIABLES": variables, "INSTALL": script, "BUILDS": buildImages, "TEST": r.script(),
+	})
 	return []byte(strings.NewReplacer(
 		"@BUILD@", strconv.Quote(cmp.Or(r.Build, "true")),
 		"@CONTAINER@", strconv.Quote(r.Container),
@@ -105,6 +113,7 @@ func ClusterStage(host string, install Install, r Release) (text []byte, ok bool
 		"@OWN_IMAGE@", strconv.Quote(r.OwnImage),
 		"@FILE@", r.File,
 		"@IMAGE@", image,
+		"@SUFFIX@", suffix,
 	).Replace(template)), ok
 }
 
@@ -114,7 +123,7 @@ func (r Release) script() string {
 	if r.KindNamespace != "" {
 		fmt.Fprintf(&script, "namespace=%s\n%s%s", shell.Word(r.KindNamespace), installKind, startKind)
 	}
-	fmt.Fprintf(&script, "manifests=%s\ntraffic=%s\n", shell.Word(r.Manifests), shell.Word(r.File))
+	fmt.Fprintf(&script, "traffic=%s\n", shell.Word(r.File))
 	fmt.Fprintf(&script, "set -- %s%s\n", r.Words(), r.Flags)
 	if !r.SharesNothing {
 		script.WriteString(allowMigration)

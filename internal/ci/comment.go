@@ -82,12 +82,39 @@ func Comment(ctx context.Context, lookupEnv func(string) (string, bool), key, ma
 	return nil
 }
 
-// asText keeps GitLab from running a line such as /close as the token's user. It drops carriage returns before it looks.
+// asText keeps GitLab from running a line such as /close as the token's user. GitLab drops carriage returns, and then
+// looks for a slash in the first column. Its versions differ on what a code block is, so no line may begin with one.
+// Markdown decodes no entity in a code block, so there such a line gets a space. No line of a diff needs that.
 func asText(markdown string) string {
-	return quickAction.ReplaceAllString(strings.ReplaceAll(markdown, "\r", ""), "$1&#47;")
+	var text strings.Builder
+	fence := ""
+	for line := range strings.Lines(strings.ReplaceAll(markdown, "\r", "")) {
+		rest, hasSlash := strings.CutPrefix(line, "/")
+		switch {
+		case !hasSlash:
+			text.WriteString(line)
+		case fence == "":
+			text.WriteString("&#47;" + rest)
+		default:
+			text.WriteString(" " + line)
+		}
+		fence = fenceAfter(line, fence)
+	}
+	return text.String()
 }
 
-var quickAction = regexp.MustCompile(`(?m)^([ \t]*)/`)
+// fenceAfter returns the backticks that have opened the code block that goes on after the line, or "" if there is none.
+// fence is the same for the line before.
+func fenceAfter(line, fence string) string {
+	ticks := line[:len(line)-len(strings.TrimLeft(line, "`"))]
+	switch {
+	case fence == "" && len(ticks) >= 3:
+		return ticks
+	case len(ticks) >= len(fence):
+		return ""
+	}
+	return fence
+}
 
 // longestComment is GitHub's limit. It counts characters, so this many bytes always fit.
 const longestComment = 65536
@@ -100,13 +127,7 @@ func shortened(markdown string, most int) string {
 	}
 	kept, fence := 0, ""
 	for line := range strings.Lines(markdown) {
-		open := fence
-		switch ticks := line[:len(line)-len(strings.TrimLeft(line, "`"))]; {
-		case fence == "" && len(ticks) >= 3:
-			open = ticks
-		case len(ticks) >= len(fence):
-			open = ""
-		}
+		open := fenceAfter(line, fence)
 		if kept+len(line)+len(open)+len(more) > most {
 			break
 		}

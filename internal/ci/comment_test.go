@@ -149,6 +149,20 @@ func TestCommentOnGitLab(t *testing.T) {
 	}
 }
 
+func TestADiffStaysAsItIsAndNoLineIsAQuickAction(t *testing.T) {
+	const diff = "````diff\n--- a/web.yaml\n             /app/start\n /close\n ```\n-\t/a\n+/b\n````\n"
+	for markdown, want := range map[string]string{
+		diff:                        diff,
+		diff + "/merge":             diff + "&#47;merge",
+		"```\n/close\n```\n/close":  "```\n /close\n```\n&#47;close",
+		"```\nnever closed\n\r/ban": "```\nnever closed\n /ban",
+	} {
+		if got := asText(markdown); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
 func TestSecondaryRateLimitWithoutHeaders(t *testing.T) {
 	if _, limited := rateLimit(&http.Response{StatusCode: http.StatusForbidden}, []byte("You have exceeded a secondary rate limit")); !limited {
 		t.Error("the call is not repeated")

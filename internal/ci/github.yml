@@ -1,26 +1,29 @@
-# Load-tests this service in every pull request, at the requests and limits in scenarios.yaml, and says in one comment what
+# Load-tests this service in every pull request, at the requests and limits in @FILE@, and says in one comment what
 # changed. Written by "plimsoll init --ci github"; see Plimsoll's docs/ci-runner.md
-name: limits
+# Make the job limits@SUFFIX@ a required check.
+name: limits@SUFFIX@
 on:
   pull_request:
+  merge_group:
   push:
     branches: [main, master] # measures the baseline anew
 permissions:
   contents: read # all that the job gets which builds and runs your code
 concurrency:
-  group: limits-${{ github.ref }}
+  group: limits@SUFFIX@-${{ github.ref }}
   cancel-in-progress: true
 env:
-  BUILD: @BUILD@ # builds what the command in scenarios.yaml starts
+  BUILD: @BUILD@ # builds what the command in @FILE@ starts
   @VARIABLES@
 jobs:
-  limits:
+  limits@SUFFIX@:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
-          fetch-depth: 2 # a pull request is checked out merged: the first parent is what it changes
+          # A pull request is checked out merged, so its first parent is the target branch. A queue needs more commits.
+          fetch-depth: ${{ github.event_name != 'merge_group' && 2 || 0 }}
       - name: Install Plimsoll
         run: |
           rm -rf .plimsoll # of an earlier job, on a runner of your own
@@ -28,7 +31,7 @@ jobs:
           @INSTALL@
       - name: Load-test the service
         env:
-          BEFORE: ${{ github.event_name == 'pull_request' && 'HEAD^1' || '' }}
+          BEFORE: ${{ github.event_name == 'pull_request' && 'HEAD^1' || github.event.merge_group.base_sha }}
         run: |
           @CHECK@
           if [ "$code" = 3 ]; then code=0; fi # not measured: a warning. Delete this line to make it an error
@@ -36,11 +39,11 @@ jobs:
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         if: always()
         with:
-          name: plimsoll-report
+          name: plimsoll-report@SUFFIX@
           path: plimsoll-report
   # These two jobs may write, so they do not build or run your service.
-  comment:
-    needs: limits
+  comment@SUFFIX@:
+    needs: limits@SUFFIX@
     if: ${{ !cancelled() && github.event_name == 'pull_request' }}
     permissions:
       contents: read
@@ -54,7 +57,7 @@ jobs:
       - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
         continue-on-error: true # there is none if the build failed
         with:
-          name: plimsoll-report
+          name: plimsoll-report@SUFFIX@
           path: plimsoll-report
       - name: Install Plimsoll
         run: |
@@ -66,8 +69,8 @@ jobs:
         env:
           GITHUB_TOKEN: ${{ github.token }}
         run: .plimsoll/plimsoll comment plimsoll-report/comment.md
-  baseline:
-    needs: limits
+  baseline@SUFFIX@:
+    needs: limits@SUFFIX@
     if: ${{ github.event_name == 'push' }}
     permissions:
       contents: write
@@ -78,7 +81,7 @@ jobs:
       - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
         continue-on-error: true # there is none if nothing could be measured
         with:
-          name: plimsoll-report
+          name: plimsoll-report@SUFFIX@
           path: plimsoll-report
       - name: Commit the baseline to a branch of its own
         env:

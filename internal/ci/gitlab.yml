@@ -1,16 +1,19 @@
-# Load-tests this service in every merge request, at the requests and limits in scenarios.yaml, and says in one note what
+# Load-tests this service in every merge request, at the requests and limits in @FILE@, and says in one note what
 # changed. Written by "plimsoll init --ci gitlab"; see Plimsoll's docs/ci-runner.md
 #
 # The runner must let the job write cgroups: in its config.toml, privileged = true for the Docker executor.
 # For the note and the baseline, add the CI/CD variable GITLAB_TOKEN, a project access token with the scope api. Set its environment scope
 # to plimsoll-publish, so that no job which builds your code gets it. The stage works without it.
-limits:
+
+@WORKFLOW@
+
+limits@SUFFIX@:
   image: @IMAGE@
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH # measures the baseline anew
   variables:
-    BUILD: @BUILD@ # builds what the command in scenarios.yaml starts
+    BUILD: @BUILD@ # builds what the command in @FILE@ starts
     @VARIABLES@
     GIT_DEPTH: 0 # the commit before the change is needed too
   before_script:
@@ -28,15 +31,15 @@ limits:
     exit_codes: 3 # not measured: a warning. Delete these two lines to make it an error
   artifacts:
     when: always
-    expose_as: plimsoll report
+    expose_as: plimsoll report@SUFFIX@
     paths: [plimsoll-report/]
     reports:
       junit: .plimsoll/junit.xml
 
 # This job has the token, so it does not build or run your service.
-limits-publish:
+limits@SUFFIX@-publish:
   image: @IMAGE@
-  needs: [limits]
+  needs: [limits@SUFFIX@]
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event" || $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
       when: always

@@ -24,3 +24,7 @@ if [ "${namespace:?}" != default ]; then
 fi
 # The nodes pull an image that the runner does not have.
 if docker image inspect "$IMAGE" >/dev/null 2>&1; then kind load docker-image "$IMAGE" --name "$cluster"; fi
+if [ -f .plimsoll/before-image ]; then
+  old_image=$(cat .plimsoll/before-image)
+  if docker image inspect "$old_image" >/dev/null 2>&1; then kind load docker-image "$old_image" --name "$cluster"; fi
+fi

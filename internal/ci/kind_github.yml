@@ -1,5 +1,5 @@
-# Load-tests the image and the manifests of each pull request in a kind cluster on the runner. If they do not fit their
-# requests and limits, the job is red, and shows the diff to commit. It needs no secret, so it also tests forks.
+# Load-tests the image and the manifests of each pull request in a kind cluster on the runner, beside those of the
+# target branch. It needs no secret, so it also tests forks and the updates of Dependabot.
 # Written by "plimsoll init --ci github --kind"; see Plimsoll's docs/ci.md
 #
 # The CPU figures of a runner do not transfer to your nodes. Find CPU values in your own cluster.
@@ -8,13 +8,15 @@
 #
 # The runner needs Docker, and helm if the manifests are a chart. GitHub's own runners have both.
 # The repository needs the scenario file @FILE@, with the service's real traffic.
-name: limits
+# Make the job limits@SUFFIX@ a required check.
+name: limits@SUFFIX@
 on:
   pull_request:
+  merge_group:
 permissions:
   contents: read
 concurrency:
-  group: limits-${{ github.ref }}
+  group: limits@SUFFIX@-${{ github.ref }}
   cancel-in-progress: true
 env:
   BUILD: @BUILD@ # builds $IMAGE on the runner
@@ -23,21 +25,26 @@ env:
   PLIMSOLL_IMAGE: @OWN_IMAGE@ # Plimsoll's own image; if empty, Plimsoll loads its image into kind
   @VARIABLES@
 jobs:
-  limits:
+  limits@SUFFIX@:
     # This job runs the code of forks. Give it no secret, and do not move it to a runner of your own.
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
           persist-credentials: false
+          # A pull request is checked out merged, so its first parent is the target branch. A queue needs more commits.
+          fetch-depth: ${{ github.event_name != 'merge_group' && 2 || 0 }}
       - name: Install Plimsoll
         run: |
           rm -rf .plimsoll
           mkdir .plimsoll
           @INSTALL@
       - name: Build
-        run: sh -ec "$BUILD"
+        env:
+          BEFORE: ${{ github.event.merge_group.base_sha || 'HEAD^1' }}
+        run: |
+          @BUILDS@
       - name: Load-test the release in kind
         run: |
           @TEST@
@@ -47,12 +54,12 @@ jobs:
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         if: always()
         with:
-          name: plimsoll-report
+          name: plimsoll-report@SUFFIX@
           path: plimsoll-report
   # This job may write, so it does not build or run your service. A fork may not comment: its result is in the summary
-  # of the job "limits".
-  comment:
-    needs: limits
+  # of the job limits@SUFFIX@.
+  comment@SUFFIX@:
+    needs: limits@SUFFIX@
     if: ${{ !cancelled() && github.event.pull_request.head.repo.full_name == github.repository }}
     permissions:
       contents: read
@@ -66,7 +73,7 @@ jobs:
       - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
         continue-on-error: true # there is none if the build failed
         with:
-          name: plimsoll-report
+          name: plimsoll-report@SUFFIX@
           path: plimsoll-report
       - name: Install Plimsoll
         run: |

@@ -1,5 +1,5 @@
-# Load-tests the image and the manifests of each merge request in a kind cluster on the runner. If they do not fit their
-# requests and limits, the job is red, and shows the diff to commit. It needs no secret, so it also tests forks.
+# Load-tests the image and the manifests of each merge request in a kind cluster on the runner, beside those of the
+# target branch. It needs no secret, so it also tests forks.
 # Written by "plimsoll init --ci gitlab --kind"; see Plimsoll's docs/ci.md
 #
 # The CPU figures of a runner do not transfer to your nodes. Find CPU values in your own cluster.
@@ -10,7 +10,10 @@
 # The repository needs the scenario file @FILE@, with the service's real traffic.
 # The result is among the job's artifacts. For a note too, add the CI/CD variable GITLAB_TOKEN with the environment
 # scope plimsoll-publish: an access token with the role Developer and the scope api.
-.plimsoll:
+
+@WORKFLOW@
+
+.plimsoll@SUFFIX@:
   stage: test
   image: @IMAGE@
   variables:
@@ -21,19 +24,20 @@
       mkdir .plimsoll
       @INSTALL@
 
-limits:
-  extends: .plimsoll
+limits@SUFFIX@:
+  extends: .plimsoll@SUFFIX@
   image: docker:28
   services: [docker:28-dind]
   rules:
     - if: $CI_MERGE_REQUEST_IID
   interruptible: true
-  timeout: 2h
+  timeout: 1h
   variables:
     DOCKER_HOST: tcp://docker:2376
     DOCKER_TLS_CERTDIR: /certs
     DOCKER_TLS_VERIFY: "1"
     DOCKER_CERT_PATH: /certs/client
+    GIT_DEPTH: 0 # the target branch is needed too
     BUILD: @BUILD@ # builds $IMAGE on the runner
     IMAGE: @APPLICATION_IMAGE@ # the image of the merge request; if empty, the one in the manifests is tested
     CONTAINER: @CONTAINER@ # the container that gets $IMAGE
@@ -42,20 +46,22 @@ limits:
     - apk add --no-cache curl git go helm make # add what your build needs
     - *plimsoll-install
   script:
-    - sh -ec "$BUILD"
+    - |
+      BEFORE=${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}
+      @BUILDS@
     - |
       @TEST@
   artifacts:
     when: always
-    expose_as: plimsoll report
+    expose_as: plimsoll report@SUFFIX@
     paths: [plimsoll-report/]
     reports:
       junit: .plimsoll/junit.xml
 
 # This job has the token, so it does not build or run your service.
-limits-publish:
-  extends: .plimsoll
-  needs: [limits]
+limits@SUFFIX@-publish:
+  extends: .plimsoll@SUFFIX@
+  needs: [limits@SUFFIX@]
   rules:
     - if: $CI_MERGE_REQUEST_IID && $CI_MERGE_REQUEST_SOURCE_PROJECT_ID == $CI_MERGE_REQUEST_PROJECT_ID
       when: always

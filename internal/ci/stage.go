@@ -4,9 +4,14 @@ package ci
 import (
 	"cmp"
 	_ "embed"
+	"errors"
+	"fmt"
+	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/display/shell"
 )
 
 //go:embed github.yml
@@ -21,17 +26,60 @@ var check string
 //go:embed baseline.sh
 var baseline string
 
-// Stage is the pipeline's file for a host of Stages.
-// build is a shell command that builds the service, "" if there is nothing to build. false if the host is none of Stages.
-func Stage(host string, install Install, build string) (text []byte, ok bool) {
+// gitLabWorkflow lets the project's own jobs join the pipeline of a merge request. Its place for further rules is %s.
+// It suppresses no pipeline of a branch, because jobs that only run there would then not run at all.
+const gitLabWorkflow = `
+# Once a merge request has a pipeline of its own, only that pipeline can block the merge. These rules make your jobs
+# without "rules" or "only" join it. Your other jobs have to join it by their own rules, or they block no merge.
+# Your own workflow rules replace these, and have to allow pipelines for merge requests.
+workflow:
+  rules:%s
+    - when: always`
+
+// Service is what the stage on the runner tests.
+type Service struct {
+	// File is the scenario file in the repository.
+	File string
+	// Build is a shell command that builds the service; it may be empty.
+	Build string
+}
+
+// Check refuses a file that a pipeline can't name.
+func (s Service) Check() error {
+	if s.File == "-" || !filepath.IsLocal(s.File) {
+		return fmt.Errorf("a pipeline can't read %s; name a scenario file by its path within the repository", s.File)
+	}
+	return checkWritten(s.File)
+}
+
+// checkWritten refuses line breaks, and text that GitHub would take for an expression.
+func checkWritten(text string) error {
+	if strings.Contains(text, "${{") || strings.ContainsAny(text, "\r\n") {
+		return errors.New("a pipeline can't hold a line break or ${{ in its arguments; edit the file yourself")
+	}
+	return nil
+}
+
+// Stage returns the pipeline that tests each pull request on the runner. ok is false if host is none of Stages.
+func Stage(host string, install Install, s Service) (text []byte, ok bool) {
 	template, ok := map[string]string{"github": github, "gitlab": gitlab}[host]
 	if host == "gitlab" {
-		build = strings.ReplaceAll(build, "$", "$$") // which GitLab would expand itself
+		s.Build = strings.ReplaceAll(s.Build, "$", "$$") // which GitLab would expand itself
 	}
 	script, variables, image := install.steps()
-	template = withLines(template,
-		map[string]string{"VARIABLES": variables, "INSTALL": script, "CHECK": check, "BASELINE": baseline})
-	return []byte(strings.NewReplacer("@BUILD@", strconv.Quote(cmp.Or(build, "true")), "@IMAGE@", image).Replace(template)), ok
+	template = withLines(template, map[string]string{
+		"WORKFLOW":  fmt.Sprintf(gitLabWorkflow, ""),
+		"VARIABLES": variables,
+		"INSTALL":   script,
+		"CHECK":     "traffic=" + shell.Word(filepath.ToSlash(s.File)) + "\n" + check,
+		"BASELINE":  baseline,
+	})
+	return []byte(strings.NewReplacer(
+		"@BUILD@", strconv.Quote(cmp.Or(s.Build, "true")),
+		"@FILE@", s.File,
+		"@IMAGE@", image,
+		"@SUFFIX@", suffixFor(s.File),
+	).Replace(template)), ok
 }
 
 // Stages are the hosts that Stage knows, ascending.

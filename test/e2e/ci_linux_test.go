@@ -3,7 +3,6 @@ package e2e
 import (
 	"archive/tar"
 	"bytes"
-	"cmp"
 	"compress/gzip"
 	"crypto/sha256"
 	"encoding/json"
@@ -32,6 +31,12 @@ import (
 
 // unchanged pull requests are checked in each test of the stage.
 const unchanged = 2
+
+// fits begins the comment on a version that has passed.
+const fits = "## This version fits its requests and limits"
+
+// strict is the line of a scenario file that makes a clear change red.
+const strict = "check: {fail_on_change: true}\n"
 
 // forge stands in for GitHub and GitLab: it serves a release of Plimsoll, and keeps the comments on one change.
 type forge struct {
@@ -116,7 +121,7 @@ func newRepository(t *testing.T, host, build string, files map[string]string) *r
 	for name, text := range files {
 		r.write(t, name, text)
 	}
-	stage, _ := ci.Stage(host, ci.Install{Version: "v0.1.0"}, build)
+	stage, _ := ci.Stage(host, ci.Install{Version: "v0.1.0"}, ci.Service{File: "scenarios.yaml", Build: build})
 	r.write(t, "stage.yml", string(stage))
 	r.commit(t, "the service")
 	r.git(t, "push", "-q", "origin", "main")
@@ -245,11 +250,14 @@ type workflow struct {
 	}
 }
 
-// github runs the jobs of the workflow for an event, "push" to main or "pull_request".
+// github runs the jobs of the workflow for an event: "push" to main, "pull_request" or "merge_group".
 func (r *repository) github(t *testing.T, f *forge, event string) job {
 	t.Helper()
 	var w workflow
 	decode(t, filepath.Join(r.work, "stage.yml"), &w)
+	if _, starts := w.On[event]; !starts {
+		t.Fatalf("%s does not start the workflow", event)
+	}
 	if w.Jobs["limits"].Permissions != nil || !maps.Equal(w.Permissions, map[string]string{"contents": "read"}) {
 		t.Errorf("the job that measures may %v, %v", w.Permissions, w.Jobs["limits"].Permissions)
 	}
@@ -287,10 +295,16 @@ func (j *job) download(t *testing.T, from string) {
 // githubJob runs the steps of one job in a fresh checkout. measured is the folder of the job before.
 func (r *repository) githubJob(t *testing.T, f *forge, w workflow, id, event, measured string) job {
 	t.Helper()
-	ref := map[string]string{"push": "refs/heads/main", "pull_request": "refs/pull/7/merge"}[event]
-	before := map[string]string{"pull_request": "HEAD^1"}[event]
+	ref := map[string]string{
+		"push": "refs/heads/main", "pull_request": "refs/pull/7/merge", "merge_group": "refs/heads/change",
+	}[event]
+	before := map[string]string{"pull_request": "HEAD^1", "merge_group": r.git(t, "rev-parse", "main")}[event]
 	// What the runner makes of each expression; one that is not here fails the test.
-	expressions := map[string]string{"${{ github.event_name == 'pull_request' && 'HEAD^1' || '' }}": before, "${{ github.token }}": "may-only-read"}
+	expressions := map[string]string{
+		"${{ github.event_name == 'pull_request' && 'HEAD^1' || github.event.merge_group.base_sha }}": before,
+		"${{ github.token }}": "may-only-read",
+	}
+	depths := map[string]string{"": "--depth=1", "${{ github.event_name != 'merge_group' && 2 || 0 }}": "--depth=2"}
 	if w.Jobs[id].Permissions["pull-requests"] == "write" {
 		expressions["${{ github.token }}"] = "a-token"
 	}
@@ -311,7 +325,11 @@ func (r *repository) githubJob(t *testing.T, f *forge, w workflow, id, event, me
 		case "actions/checkout":
 			git(t, j.dir, "init", "-q")
 			git(t, j.dir, "remote", "add", "origin", r.origin)
-			git(t, j.dir, "fetch", "-q", "--depth", cmp.Or(step.With["fetch-depth"], "1"), "origin", ref)
+			depth := depths[step.With["fetch-depth"]]
+			if event == "merge_group" && depth == "--depth=2" {
+				depth = "--no-tags" // the whole history
+			}
+			git(t, j.dir, "fetch", "-q", depth, "origin", ref)
 			git(t, j.dir, "checkout", "-q", "FETCH_HEAD")
 			if w.Jobs[id].Permissions["contents"] != "write" {
 				git(t, j.dir, "remote", "set-url", "--push", "origin", "file:///may-only-read")
@@ -343,7 +361,8 @@ func (r *repository) githubJob(t *testing.T, f *forge, w workflow, id, event, me
 
 // pipeline is a file of GitLab CI as far as ours uses it; another key is an error.
 type pipeline struct {
-	Limits struct {
+	Workflow struct{ Rules []struct{ When string } }
+	Limits   struct {
 		Image     string
 		Rules     []struct{ If string }
 		Variables map[string]string
@@ -508,12 +527,14 @@ func TestStage(t *testing.T) {
 				code              int
 				printed, comment  string
 			}{
-				{"the first change", model + "# changed\n", change, 0, "now the version before", "model: the limits hold"},
+				{"the first change", model + "# changed\n", change, 0, "now the version before", fits},
 				{"a push", "", "push", 0, "4  short scenario", ""},
-				{"an unchanged service", model + "# changed again\n", change, 0, "2  short scenario", "nothing got worse"},
-				{"one that got worse", strings.Replace(model, "cpu_per_hit: 1.3ms", "cpu_per_hit: 1.7ms", 1), change, 1, "now the version before",
-					"| app CPU per request | 1.3 ms | 1.7 ms | +30.8% worse |"},
-				{"a bad file", strings.Replace(model, "kind: ramp", "kind: rammp", 1), change, 2, "rammp", "did not finish"},
+				{"an unchanged service", model + "# changed again\n", change, 0, "2  short scenario",
+					"as the baseline did"},
+				{"one that got worse", strings.Replace(model, "cpu_per_hit: 1.3ms", "cpu_per_hit: 1.7ms", 1), change, 0,
+					"now the version before", "## Each request costs app 31% more CPU, but this version fits"},
+				{"a bad file", strings.Replace(model, "kind: ramp", "kind: rammp", 1), change, 2, "rammp",
+					"could not begin"},
 				{"limits that are too low", strings.ReplaceAll(model, "memory: 512Mi}", "memory: 20Mi}"), change, 1, "OOM-killed", "OOM-killed"},
 			} {
 				if step.file != "" {
@@ -532,6 +553,27 @@ func TestStage(t *testing.T) {
 				t.Errorf("%d comments after %q, want one that is updated", len(f.comments), f.written)
 			}
 		})
+	}
+}
+
+// A merge queue gets the verdict of its commits, and neither a comment nor a baseline.
+func TestStageInAMergeQueue(t *testing.T) {
+	tier.Integration(t)
+	model, err := os.ReadFile("../../cmd/plimsoll/testdata/simulated.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	f := newForge(t)
+	r := newRepository(t, "github", "", map[string]string{"scenarios.yaml": string(model)})
+	r.change(t, "scenarios.yaml", strings.Replace(string(model), "cpu_per_hit: 1.3ms", "cpu_per_hit: 1.7ms", 1)+strict)
+	r.git(t, "switch", "-q", "change")
+	r.write(t, "README.md", "A queue that rebases has each commit of the pull request.")
+	r.commit(t, "a second commit")
+	r.git(t, "push", "-q", "origin", "change")
+	j := r.github(t, f, "merge_group")
+	contains(t, j.printed, "31% more CPU")
+	if j.code != 1 || len(f.comments) > 0 || strings.Contains(r.git(t, "ls-remote", "origin"), "plimsoll-baseline") {
+		t.Errorf("exit code %d, and the comments %q\n%s", j.code, f.comments, j.printed)
 	}
 }
 
@@ -555,7 +597,7 @@ func TestStageStaysGreen(t *testing.T) {
 			for i := range unchanged {
 				r.change(t, "scenarios.yaml", noisy(i+1))
 				j := run(r, t, f, map[string]string{"github": "pull_request", "gitlab": "merge_request_event"}[host])
-				if j.code != 0 || !strings.Contains(f.comments[0], "the limits hold") {
+				if j.code != 0 || !strings.Contains(f.comments[0], fits) {
 					t.Errorf("unchanged, seed %d: exit code %d\n%s\n%s", i+1, j.code, j.printed, f.comments[0])
 				}
 			}
@@ -576,6 +618,7 @@ func TestStageOfARealService(t *testing.T) {
 		}
 		files[name] = string(text)
 	}
+	files["scenarios.yaml"] += strict
 	f, r := newForge(t), newRepository(t, "github", "go build -o server .", files)
 	first := r.github(t, f, "push")
 	if !strings.Contains(r.git(t, "ls-remote", "origin"), "refs/heads/plimsoll-baseline") {
@@ -591,7 +634,7 @@ func TestStageOfARealService(t *testing.T) {
 		switch {
 		case j.code != 0:
 			t.Errorf("unchanged, pull request %d: exit code %d\n%s\n%s", i+1, j.code, j.printed, f.comments[0])
-		case strings.Contains(f.comments[0], "the limits hold"):
+		case strings.Contains(f.comments[0], fits):
 			green++
 		case tier.Busy(j.printed):
 			notMeasured++
@@ -614,7 +657,7 @@ func TestStageOfARealService(t *testing.T) {
 	if j.code != 1 {
 		t.Errorf("three times the work: exit code %d\n%s", j.code, j.printed)
 	}
-	contains(t, f.comments[0], "the check failed", "| app CPU per request |", "% worse |")
+	contains(t, f.comments[0], " times the CPU", "| CPU per request |")
 	t.Logf("the comment on the regression:\n%s", f.comments[0])
 	if len(f.comments) != 1 {
 		t.Errorf("%d comments, want one that is updated", len(f.comments))

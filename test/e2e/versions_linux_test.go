@@ -35,6 +35,7 @@ func TestStageJudgesVersions(t *testing.T) {
 	}
 	file := strings.Replace(string(scenarios.InitCommand([]string{"./server"}, "")), `["./server"]`,
 		`["./server"]`+"\n      resources: {requests: {cpu: 200m, memory: 128Mi}, limits: {cpu: 1, memory: 1Gi}}", 1)
+	file += strict
 	waiting := make(chan version, len(versions))
 	for _, v := range versions {
 		waiting <- v
@@ -53,7 +54,8 @@ func TestStageJudgesVersions(t *testing.T) {
 				r.change(t, "main.go", strings.Replace(string(source), v.from, v.to, 1))
 				began = time.Now()
 				j := r.github(t, f, "pull_request")
-				green := strings.Contains(f.comments[0], "the limits hold") && !strings.Contains(f.comments[0], "could have gone unseen")
+				green := strings.Contains(f.comments[0], fits) &&
+					!strings.Contains(f.comments[0], "could have gone unseen")
 				verdict, _, _ := strings.Cut(f.comments[0], "<details>")
 				t.Logf("%s: exit code %d after %v\n%s", v.name, j.code, time.Since(began).Round(time.Second), verdict)
 				if unchanged := v.name == "unchanged"; unchanged && j.code != 0 || !unchanged && green {

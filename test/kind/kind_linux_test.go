@@ -178,8 +178,11 @@ func TestTheJobStartsKindAndNeedsNoSecret(t *testing.T) {
 			p.run(0, "plimsoll init --ci "+host+" --kind k8s --with db.yaml --set-image app=web -o pipeline.yml")
 			pipeline := p.run(0, "! grep -e '--allow migration' pipeline.yml && cat pipeline.yml")
 			p.env = append(p.env, "GITHUB_STEP_SUMMARY=summary.md")
-			p.finish(0, forge.Runner{Checkout: p.dir, Program: p.program, Commit: "abc"}.Command(t, []byte(pipeline)))
-			p.run(0, "cat plimsoll-report/comment.md", "this version fits", "ran in kind")
+			p.run(0, `git init -q && git add Dockerfile demo k8s db.yaml web.plimsoll.yaml
+				git -c user.name=a -c user.email=a@example.test commit -qm target`)
+			runner := forge.Runner{Checkout: p.dir, Program: p.program, Commit: "abc", Before: "HEAD"}
+			p.finish(0, runner.Command(t, []byte(pipeline)), "web:before-")
+			p.run(0, "cat plimsoll-report/comment.md", "CPU per request", "ran in kind")
 			p.run(0, "kind get clusters", "No kind clusters found")
 		})
 	}

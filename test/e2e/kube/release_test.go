@@ -107,10 +107,12 @@ func TestPipelineStopsAReleaseUntilItHasItsValues(t *testing.T) {
 			s := newSite(t, "deploy/web", deployed).asEditor(t)
 			s.loadPlimsoll(t)
 			s.write(t, shortTraffic())
-			s.writeAll(t, map[string]string{"k8s/web.yaml": cachingService, "k8s/cache.yaml": cacheOf(64)})
-			s.script(t, "git init -q && mv scenarios.yaml web.plimsoll.yaml")
+			s.writeAll(t, map[string]string{"k8s/web.yaml": cachingService, "k8s/cache.yaml": cacheOf(8)})
+			s.script(t, "git init -q && mv scenarios.yaml web.plimsoll.yaml && git add k8s web.plimsoll.yaml && "+
+				"git -c user.name=a -c user.email=a@example.test commit -qm target")
+			s.writeAll(t, map[string]string{"k8s/cache.yaml": cacheOf(64)})
 			runner := forge.Runner{
-				Checkout: s.dir, Program: built.Program(t, "cmd/plimsoll"), Commit: "1",
+				Checkout: s.dir, Program: built.Program(t, "cmd/plimsoll"), Commit: "1", Before: "HEAD",
 				Kubeconfig: kube.KubeconfigAs(t, s.Kubeconfig, s.user, s.ns),
 			}
 			untagged, _, _ := strings.Cut(kube.VictimImage, ":")
@@ -131,9 +133,9 @@ func TestPipelineStopsAReleaseUntilItHasItsValues(t *testing.T) {
 					}
 				}
 			}
-			wantJob(1, "does not fit", "-            limits: {memory: 48Mi}", "needs more than today's")
+			wantJob(1, "-            limits: {memory: 48Mi}")
 			s.script(t, "git apply plimsoll-report/values.diff")
-			wantJob(0, "this version fits")
+			wantJob(0, "CPU per request")
 		})
 	}
 }

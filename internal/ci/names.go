@@ -1,0 +1,30 @@
+package ci
+
+import (
+	"path"
+	"path/filepath"
+	"regexp"
+	"strings"
+)
+
+// longestSuffix keeps the ID of a job within GitHub's limit of 100 characters.
+const longestSuffix = 70
+
+var noName = regexp.MustCompile(`[^a-z0-9]+`)
+
+// suffixFor returns the end of all names in the pipeline of a scenario file: "-web" for web.plimsoll.yaml, "-api" for
+// api/scenarios.yaml, and nothing for scenarios.yaml. Each service of a repository has its own scenario file, so the
+// pipelines of two services share no job, no concurrency group, no artifact, no comment and no baseline.
+func suffixFor(file string) string {
+	name := strings.TrimPrefix(path.Clean(filepath.ToSlash(file)), ".plimsoll.d/")
+	name = strings.TrimSuffix(strings.TrimSuffix(name, path.Ext(name)), ".plimsoll")
+	if path.Base(name) == "scenarios" {
+		name = path.Dir(name)
+	}
+	name = noName.ReplaceAllLiteralString(strings.ToLower(name), "-")
+	name = strings.Trim(name[max(len(name)-longestSuffix, 0):], "-")
+	if name == "" {
+		return ""
+	}
+	return "-" + name
+}
