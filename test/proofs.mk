@@ -20,16 +20,16 @@ kill restore e2e-v2 e2e-long no-registry: export PLIMSOLL_DEMO_BIN = $(CURDIR)/b
 
 # These targets run tests that call tier.Proof.
 check-versions e2e-v2 e2e-long throwaway hold days evidence whole-cluster weeks history: export PLIMSOLL_TIER = proof
-learned stall compare releases rollout paused-rollout no-registry: export PLIMSOLL_TIER = proof
+learned stall compare releases rollout paused-rollout no-registry pull-requests: export PLIMSOLL_TIER = proof
 # These targets run tests of earlier tiers, with more cases.
 kill restore e2e-engine: export PLIMSOLL_TIER = e2e
 
 # As `make build` compiles, so that nothing is compiled twice.
-hold stall history compare releases: export CGO_ENABLED = 0
-hold stall history compare releases: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
+hold stall history compare releases pull-requests: export CGO_ENABLED = 0
+hold stall history compare releases pull-requests: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 
 .PHONY: proofs race test-fresh platforms fuzz kill check-versions restore examples test-v2
-.PHONY: e2e e2e-engine e2e-v2 e2e-kind e2e-long throwaway no-registry
+.PHONY: e2e e2e-engine e2e-v2 e2e-kind e2e-long throwaway no-registry pull-requests lint-pulls
 .PHONY: hold days evidence whole-cluster weeks history learned ordinary visits starters stall compare releases
 .PHONY: rollout paused-rollout full-node
 
@@ -107,6 +107,18 @@ e2e-long: build ## Behaviour: whole searches work on a cluster, and 50 killed ru
 throwaway: build ## Behaviour: tests bring real databases, harm no shared one, and leave nothing; 40 minutes
 	@if [ -z "$$PLIMSOLL_CLUSTER$$PLIMSOLL_KUBECONFIG" ]; then $(MAKE) cluster-needs; fi
 	$(GO) test -count=1 -v -timeout 2h -run '$(or $(ONLY),^TestThrowaway)' ./test/e2e/kube -args -seed=$(or $(SEED),0)
+
+# Cases that have ended are kept in STATE/COMMIT-PROGRAM/CASE: remove a folder to run its case again. LANES (1) run side
+# by side. PROGRAM tests another build.
+pull-requests: export PLIMSOLL_BIN = $(abspath $(or $(PROGRAM),bin/plimsoll))
+pull-requests: $(if $(PROGRAM),,build) ## Behaviour: the job for a cluster is red for harmful pull requests only; CASES=a,b; hours
+	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
+	$(GO) test -count=1 -v -timeout 24h -parallel $(or $(LANES),1) -run TestPullRequests ./test/oracle/pulls \
+	  -args -state='$(abspath $(or $(STATE),.cache/oracle/pulls))' -cases='$(CASES)'
+
+lint: lint-pulls
+lint-pulls:
+	@test/oracle/pulls/services/lint.sh
 
 # Proofs that its values hold
 

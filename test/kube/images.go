@@ -1,6 +1,8 @@
 package kube
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -76,6 +78,29 @@ func (c *Cluster) Plimsoll(t *testing.T, program string) {
 func (c *Cluster) PlimsollAs(t *testing.T, program, image string) {
 	t.Helper()
 	c.loadOnce(t, image, func() string { return program })
+}
+
+// PlimsollByContent loads the image of a built plimsoll and returns its name. The tag is a hash of the program, so
+// that several builds can share a kept cluster.
+func (c *Cluster) PlimsollByContent(t *testing.T, program string) (image string) {
+	t.Helper()
+	content, err := os.ReadFile(program)
+	if err != nil {
+		t.Fatal(err)
+	}
+	image = fmt.Sprintf("localhost/plimsoll:%.6x", sha256.Sum256(content))
+	c.PlimsollAs(t, program, image)
+	return image
+}
+
+// ImagesCommand returns the words of "ctr images" for the first node, with which a script can tag and remove images.
+// On a cluster that was not started here the test skips.
+func (c *Cluster) ImagesCommand(t *testing.T) []string {
+	t.Helper()
+	if len(c.containerds) == 0 {
+		t.Skip("images can be tagged on a cluster of ours only")
+	}
+	return []string{c.ctr, "-a", c.containerds[0], "-n", "k8s.io", "images"}
 }
 
 // loadOnce loads the image of a program once per process. On a cluster that was not started here it runs the command in

@@ -31,3 +31,11 @@ func KubeconfigAs(t *testing.T, administrators, user, namespace string) string {
 	}
 	return path
 }
+
+// NamespaceOf returns a new namespace in which the user has the role edit, and deletes the namespace after the test.
+func (c *Cluster) NamespaceOf(t *testing.T, user string) string {
+	t.Helper()
+	namespace := c.Namespace(t, nil)
+	c.Kubectl(t, "-n", namespace, "create", "rolebinding", user, "--clusterrole=edit", "--user="+user)
+	return namespace
+}

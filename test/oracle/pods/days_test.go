@@ -17,6 +17,7 @@ import (
 	core "k8s.io/api/core/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/plimsoll/plimsoll/test/support/machine"
 	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -89,7 +90,7 @@ func TestDays(t *testing.T) {
 			}
 			tuned := d.tune(p)
 			p.apply("tune", "apply")
-			load := watchLoad()
+			load := machine.WatchLoad()
 			kills, failed := d.live(p, true)
 			mean, most := load()
 			t.Logf("%s on the second day: %d OOM kills, %d failed requests; load %.1f, at most %.1f", d.name, kills, failed, mean, most)

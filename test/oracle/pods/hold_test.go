@@ -17,6 +17,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/test/support/machine"
 	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -173,7 +174,7 @@ func (p *proof) begin(step string) (dir string) {
 		p.cluster.Kubectl(t, "create", "namespace", p.namespace)
 		t.Cleanup(remove)
 		if strings.HasPrefix(p.namespace, holdPrefix) {
-			t.Cleanup(every(time.Second, p.makeRoom))
+			t.Cleanup(machine.Every(time.Second, p.makeRoom))
 		}
 		p.deploy(t, p.cluster, p.namespace, p.owned)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/support/machine"
 	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -78,7 +79,7 @@ func TestLearned(t *testing.T) {
 				t.Errorf("%d live requests failed, or the live data has changed", failed)
 			}
 			p.apply("tune", "apply")
-			load, stop := watchLoad(), m.load(p)
+			load, stop := machine.WatchLoad(), m.load(p)
 			after, request := watchFor(p, "after", tuned.Result.Settings), tuned.Result.Settings[0].CPURequest
 			failed := stop()
 			mean, _ := load()

@@ -21,6 +21,7 @@ import (
 	"github.com/plimsoll/plimsoll/observer/cgroup"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/kube"
+	"github.com/plimsoll/plimsoll/test/support/machine"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -100,7 +101,7 @@ func watchLive(t *testing.T, c *kube.Cluster, pod string, settings trial.Setting
 	latest := w.pod
 	var harmed context.CancelFunc
 	w.unharmed, harmed = context.WithCancel(t.Context())
-	w.stop = every(time.Second, func() {
+	w.stop = machine.Every(time.Second, func() {
 		if time.Since(w.asked) > 5*time.Second {
 			if now, err := w.readStatus(); err == nil {
 				latest = now

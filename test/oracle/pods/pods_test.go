@@ -1,9 +1,7 @@
 package pods
 
 import (
-	"crypto/sha256"
 	"flag"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -61,10 +59,7 @@ func (b *bench) emptyFolder(step string) string {
 }
 
 func (b *bench) loadProgram() {
-	program, err := os.ReadFile(b.program)
-	must(b.t, err)
-	b.image = fmt.Sprintf("localhost/plimsoll:%.6x", sha256.Sum256(program))
-	b.cluster.PlimsollAs(b.t, b.program, b.image)
+	b.image = b.cluster.PlimsollByContent(b.t, b.program)
 }
 
 func (b *bench) where() []string {

@@ -92,9 +92,7 @@ func sharingCases(t *testing.T, start starter) (all []sharingCase) {
 // emptyNamespace gives the proof a new namespace, in which the developer has the role edit.
 func (p *proof) emptyNamespace() {
 	p.cluster = shared.Start(p.t)
-	p.namespace = p.cluster.Namespace(p.t, nil)
-	p.cluster.Kubectl(p.t, "-n", p.namespace, "create", "rolebinding", developer, "--clusterrole=edit",
-		"--user="+developer)
+	p.namespace = p.cluster.NamespaceOf(p.t, developer)
 }
 
 // developerConfig returns a kubeconfig that acts as the developer, in the proof's namespace.

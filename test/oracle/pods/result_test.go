@@ -3,16 +3,15 @@ package pods
 import (
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"sync"
 	"testing"
 	"time"
 
+	"github.com/plimsoll/plimsoll/test/support/machine"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -67,7 +66,7 @@ func launch(t *testing.T, cmd *exec.Cmd, dir string) (wait func() (r result, pri
 	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, out, out
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // so that it cleans up
 	must(t, errors.Join(cmd.Start(), out.Close()))
-	began, load := time.Now(), watchLoad()
+	began, load := time.Now(), machine.WatchLoad()
 	return func() (r result, printed []byte) {
 		_ = cmd.Wait() // the exit code tells
 		r = result{Took: time.Since(began), Exit: cmd.ProcessState.ExitCode()}
@@ -106,34 +105,4 @@ func (r *result) save(t *testing.T, dir string) {
 	path := filepath.Join(dir, "result.json")
 	must(t, os.WriteFile(path+".new", text, 0o644))
 	must(t, os.Rename(path+".new", path))
-}
-
-// watchLoad reads the load average until end is called.
-func watchLoad() (end func() (mean, most float64)) {
-	var sum, n, most float64
-	stop := every(5*time.Second, func() {
-		var load float64
-		text, _ := os.ReadFile("/proc/loadavg") // Sscan fails then
-		if _, err := fmt.Sscan(string(text), &load); err == nil {
-			sum, n, most = sum+load, n+1, max(most, load)
-		}
-	})
-	return func() (float64, float64) { stop(); return sum / max(n, 1), most }
-}
-
-// every calls do at once, and again until stop has returned.
-func every(period time.Duration, do func()) (stop func()) {
-	tick, stopped := time.NewTicker(period), make(chan struct{})
-	go func() {
-		defer tick.Stop()
-		for {
-			do()
-			select {
-			case <-stopped:
-				return
-			case <-tick.C:
-			}
-		}
-	}()
-	return sync.OnceFunc(func() { stopped <- struct{}{} })
 }

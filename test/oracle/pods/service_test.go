@@ -2,14 +2,10 @@ package pods
 
 import (
 	"cmp"
-	"crypto/sha256"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
-	"sync"
 	"testing"
 
 	"sigs.k8s.io/yaml"
@@ -42,46 +38,8 @@ func (s service) read(t *testing.T) scenarios.File {
 	return file
 }
 
-// images were loaded by this run. The node's status lists them only later.
-var images struct {
-	sync.Mutex
-	loaded []string
-}
-
 func (s service) loadImage(t *testing.T, c *kube.Cluster, without ...string) (image string) {
-	return loadFolder(t, c, s.name, "test/oracle/services/"+s.name, without...)
-}
-
-// loadFolder makes the image of a folder without some of its files, unless the node has it from an earlier run.
-func loadFolder(t *testing.T, c *kube.Cluster, name, folder string, without ...string) (image string) {
-	const script = "test/oracle/pods/image.sh"
-	sources, err := filepath.Glob(filepath.Join(top, folder, "*"))
-	must(t, err)
-	hash := sha256.New()
-	hash.Write([]byte(strings.Join(without, " ")))
-	for _, path := range append(sources, filepath.Join(top, script)) {
-		text, err := os.ReadFile(path)
-		must(t, err)
-		hash.Write(text)
-	}
-	image = fmt.Sprintf("localhost/oracle-%s:%.6x", name, hash.Sum(nil))
-	images.Lock()
-	defer images.Unlock()
-	if slices.Contains(images.loaded, image) || strings.Contains(c.Kubectl(t, "get", "nodes", "-o", "jsonpath={..images}"), image) {
-		return image
-	}
-	files := filepath.Join(t.TempDir(), "files.tar")
-	pack := exec.CommandContext(t.Context(), script, name, files, folder)
-	pack.Dir = top
-	if out, err := pack.CombinedOutput(); err != nil {
-		t.Fatalf("image of %s: %v\n%s", name, err, out)
-	}
-	if len(without) > 0 {
-		must(t, exec.CommandContext(t.Context(), "tar", append([]string{"--delete", "-f", files}, without...)...).Run())
-	}
-	c.LoadFiles(t, image, files, "1000:1000")
-	images.loaded = append(images.loaded, image)
-	return image
+	return c.LoadFolder(t, s.name, "test/oracle/services/"+s.name, without...)
 }
 
 // owned is what the owner of a Deployment has written for each container, in YAML.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/support/machine"
 )
 
 // peaks of a container's memory. 0: never read.
@@ -54,7 +55,7 @@ func watchPeaks(p *proof, w *liveWatch) (end func() peaks) {
 	if w.pod.Spec.NodeName == p.cluster.VM {
 		read, period = func() { all.add(readMemoryInside(p)) }, 10*time.Second // an exec is dear in an emulator
 	}
-	stop := every(period, read)
+	stop := machine.Every(period, read)
 	p.t.Cleanup(stop)
 	return sync.OnceValue(func() peaks {
 		stop()

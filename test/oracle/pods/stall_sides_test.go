@@ -10,6 +10,7 @@ import (
 
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/plimsoll/plimsoll/test/support/machine"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -63,7 +64,7 @@ func (s *stallSite) stall(t *testing.T, side stallSide, node string) {
 	endPeaks := watchPeaks(p, live)
 	awaitReadyOrKilled(p, live)
 	endVisits := s.visit(p, address, *slower)
-	load, length := watchLoad(), cmp.Or(*stallLength, usualStall)*time.Duration(*slower)
+	load, length := machine.WatchLoad(), cmp.Or(*stallLength, usualStall)*time.Duration(*slower)
 	p.wait(aroundStall)
 	began := time.Now()
 	t.Logf("%s %s: the stall begins", began.Format(time.TimeOnly), s.name)

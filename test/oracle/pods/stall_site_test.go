@@ -142,7 +142,7 @@ func resourcesOf(r core.ResourceRequirements) scenarios.Resources {
 
 // useImage loads the image of the folder that has the container's name.
 func useImage(p *proof, c *core.Container) {
-	c.Image = loadFolder(p.t, p.cluster, "app-"+c.Name, appsFolder+c.Name)
+	c.Image = p.cluster.LoadFolder(p.t, "app-"+c.Name, appsFolder+c.Name)
 	c.WorkingDir, c.Command = "/"+appsFolder+c.Name, []string{"./start.sh"}
 }
 

@@ -1,0 +1,112 @@
+package pulls
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"testing"
+	"time"
+)
+
+const (
+	maxWords   = 150
+	longestJob = 20 * time.Minute
+)
+
+// result is what the job did with a pull request. Its folder also has job.log, the pipeline and the repository, whose
+// plimsoll-report has the reports.
+type result struct {
+	Exit     int     `json:"exit_code"`
+	Seconds  float64 `json:"seconds"`
+	MostLoad float64 `json:"machine_load_max"`
+	Markdown string  `json:"comment"`
+	comment
+	// DiffApplies is true if the comment has a diff that "git apply" takes.
+	DiffApplies bool `json:"diff_applies"`
+}
+
+// took returns how long the job ran.
+func (r result) took() time.Duration {
+	return time.Duration(r.Seconds * float64(time.Second)).Round(time.Second)
+}
+
+// readResult returns the result in the folder of a case, or nil if the case has not ended yet.
+func readResult(t *testing.T, folder string) (r *result) {
+	text, err := os.ReadFile(filepath.Join(folder, "result.json"))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	must(t, errors.Join(err, json.Unmarshal(text, &r)))
+	return r
+}
+
+// save ends a case. It renames the file, so that an interrupted run leaves no half of a result.
+func (r result) save(t *testing.T, folder string) {
+	text, err := json.MarshalIndent(r, "", "  ")
+	must(t, err)
+	path := filepath.Join(folder, "result.json")
+	writeFile(t, path+".new", string(text))
+	must(t, os.Rename(path+".new", path))
+}
+
+// wrongVerdict returns what is wrong with the exit code or the first line, or "" if both are right.
+func (p pullRequest) wrongVerdict(r result) string {
+	want := 0
+	if p.kind.harmful() {
+		want = 1
+	}
+	switch {
+	case r.Exit != want:
+		return fmt.Sprintf("the exit code is %d instead of %d", r.Exit, want)
+	case !regexp.MustCompile("(?i)" + p.says).MatchString(r.FirstLine):
+		return fmt.Sprintf("the first line does not match %q", p.says)
+	}
+	return ""
+}
+
+// faults returns all that the job did wrong with the pull request.
+func (p pullRequest) faults(r result) (faults []string) {
+	if wrong := p.wrongVerdict(r); wrong != "" {
+		faults = append(faults, wrong)
+	}
+	if r.Words == 0 || r.Words > maxWords {
+		faults = append(faults, fmt.Sprintf("the comment has %d words", r.Words))
+	}
+	switch {
+	case p.kind == tooLarge && r.Diff == "":
+		faults = append(faults, "the comment has no diff")
+	case p.kind != tooLarge && r.Diff != "":
+		faults = append(faults, "the comment has a diff")
+	case r.Diff != "" && !r.DiffApplies:
+		faults = append(faults, "git apply refuses the diff")
+	}
+	if r.took() > longestJob {
+		faults = append(faults, fmt.Sprint("the job took ", r.took()))
+	}
+	return faults
+}
+
+func TestFaults(t *testing.T) {
+	killed := pullRequest{kind: tooLarge, says: "killed"}
+	right := comment{FirstLine: "Killed at its start", Words: maxWords, Diff: "+"}
+	for name, c := range map[string]struct {
+		pull   pullRequest
+		result result
+		faults int
+	}{
+		"right":             {killed, result{Exit: 1, comment: right, DiffApplies: true}, 0},
+		"undecided":         {killed, result{Exit: 3, comment: right, DiffApplies: true}, 1},
+		"refused and slow":  {killed, result{Exit: 1, comment: right, Seconds: 1201}, 2},
+		"wrong cause":       {pullRequest{kind: leak, says: "leak"}, result{Exit: 1, comment: comment{Words: 9}}, 1},
+		"red and too wordy": {pullRequest{kind: harmless}, result{Exit: 1, comment: comment{Words: maxWords + 1}}, 2},
+		"no comment":        {pullRequest{kind: unchanged}, result{}, 1},
+	} {
+		if got := c.pull.faults(c.result); len(got) != c.faults {
+			t.Errorf("%s: got %q, want %d faults", name, got, c.faults)
+		}
+	}
+}

@@ -1,0 +1,8 @@
+#!/bin/sh
+# install.sh [VERSION]: installs Flask and Gunicorn for this machine's Python, or with that version of Python.
+set -eu
+if [ -n "${1:-}" ]; then
+  exec test/oracle/services/conda-install.sh ".cache/oracle/stock-python$1" "python=$1" flask gunicorn
+fi
+test/need.sh /usr/bin/gunicorn gunicorn
+/usr/bin/python3 -c 'import flask' 2>/dev/null || test/need.sh python3-flask python3-flask

@@ -1,0 +1,67 @@
+"""A stock API with Flask. RELEASE chooses what a pull request changed: see ../README.md."""
+
+import hashlib
+import os
+import time
+import uuid
+from collections import OrderedDict
+
+from flask import Flask, Response, abort, jsonify, request
+
+RELEASE: str = os.environ.get("RELEASE", "none")
+# The size of the record that each request leaves behind for ever.
+LEAKED_BYTES: dict[str, int] = {"leak-100mi": 495, "leak-1kb": 940, "leak-2gi": 11880}
+# The rounds of hashing with which each request's API key is checked.
+HASH_ROUNDS: dict[str, int] = {"cpu-130": 490, "cpu-250": 2450}
+# Each of the two workers has a cache of its own.
+CACHE_ENTRIES: int = 1500
+CACHE_ENTRY_BYTES: int = 8000
+# This stands for the call to another service that most requests of a real API wait for.
+WAREHOUSE_SECONDS: float = 0.010
+
+products: list[dict[str, object]] = [
+    {"id": i, "name": f"cup {i}", "text": f"cup {i:03} " * 88, "cents": i * 7919 % 20011} for i in range(1, 501)
+]
+audit: list[bytes] = []
+cache: OrderedDict[uuid.UUID, bytes] = OrderedDict()
+search_index: bytes = b"x" * (700 << 20 if RELEASE == "kill" else 0)
+app = Flask(__name__)
+
+
+def reply(value: object) -> Response:
+    """Do for one request what the release has added, and return the value as JSON."""
+    if RELEASE in LEAKED_BYTES:
+        audit.append(os.urandom(LEAKED_BYTES[RELEASE]))
+    if RELEASE in HASH_ROUNDS:
+        hashlib.pbkdf2_hmac("sha256", b"key", b"salt", HASH_ROUNDS[RELEASE])
+    if RELEASE == "cache":
+        cache[uuid.uuid4()] = os.urandom(CACHE_ENTRY_BYTES)
+        if len(cache) > CACHE_ENTRIES:
+            cache.popitem(last=False)
+    if RELEASE == "slow":
+        time.sleep(WAREHOUSE_SECONDS + 0.002)
+    if RELEASE == "errors":
+        raise LookupError("the table shop_products does not exist")
+    time.sleep(WAREHOUSE_SECONDS)
+    return jsonify(value)
+
+
+@app.get("/healthz")
+def health() -> str:
+    """Answer the readiness probe."""
+    return "ok"
+
+
+@app.get("/products")
+def list_products() -> Response:
+    """Return a page of products."""
+    first = 50 * request.args.get("page", 0, type=int)
+    return reply(products[first : first + 50])
+
+
+@app.get("/products/<int:number>")
+def show_product(number: int) -> Response:
+    """Return one product."""
+    if not 1 <= number <= len(products):
+        abort(404)
+    return reply(products[number - 1])
