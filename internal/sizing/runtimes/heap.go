@@ -114,8 +114,9 @@ func (p Program) goHeap() (trial.Heap, bool) {
 
 const nodeDefault = "the default of Node.js"
 
-// nodeHeap has the default of Node.js 26, as heap_size_limit shows it; that of 20 is 2% less. Both rest at 2Gi between limits of 4Gi and
-// 15Gi, which a newer V8 does not.
+// nodeHeap returns the heap of a Node.js program. The default is the most that Node.js 24 takes, as heap_size_limit
+// shows it: half the limit, and a young generation that doubles in steps. Versions 20, 22 and 26 have a smaller young
+// generation. All rest near 2Gi between limits of 4Gi and 15Gi, which a newer V8 does not.
 func (p Program) nodeHeap() (trial.Heap, bool) {
 	options := strings.Fields(strings.ReplaceAll(p.variable("NODE_OPTIONS")+" "+strings.Join(p.Command, " "), "_", "-")) // V8 takes both
 	if text := last(options, "--max-old-space-size-percentage="); text != "" {
@@ -126,7 +127,8 @@ func (p Program) nodeHeap() (trial.Heap, bool) {
 		mib, _ := strconv.ParseUint(text, 10, 31) // 0 is not known
 		return fixed("--max-old-space-size="+text+" of Node.js", float64(mib)*float64(scenarios.MiB))
 	}
-	return trial.Heap{Source: nodeDefault, Share: 0.524, Least: 262 * scenarios.MiB, Most: 4192 * scenarios.MiB}, !slices.Contains(options, Unread)
+	heap := trial.Heap{Source: nodeDefault, Share: 0.59375, Least: 262 * scenarios.MiB, Most: 4288 * scenarios.MiB}
+	return heap, !slices.Contains(options, Unread)
 }
 
 // dotnetHeap reads the variables, whose numbers are hexadecimal.
