@@ -222,11 +222,24 @@ func (c container) slopeOfLine() (bytes float64, levelsOff bool) {
 	case levelsOffBy*end <= whole:
 		return end, true
 	case last.Memory-beforeLast.Memory < onePiece:
-		return whole, !c.PileUp.InTurns
+		return whole, !c.PileUp.InTurns && !(line.Spare == 0 && risesSteadily(points))
 	case line.Busy >= onePiece && !c.PileUp.InTurns:
 		return whole, false
 	}
 	return max(whole, end), false
+}
+
+// risesSteadily reports whether each request has added about the same memory in all steps of a load test. Then even a
+// small last step is no single piece that a runtime has taken from the kernel.
+func risesSteadily(points []trial.PileUpPoint) bool {
+	least := math.Inf(1)
+	most := 0.0
+	for i, p := range points[1:] {
+		slope := float64(p.Memory-points[i].Memory) / float64(p.InFlight-points[i].InFlight)
+		least = min(least, slope)
+		most = max(most, slope)
+	}
+	return len(points) > 2 && least > 0 && most <= Noise*least
 }
 
 // requestsAfter returns how many requests a load test with rising concurrency sent in all its steps after the step p.

@@ -113,6 +113,8 @@ func TestWhatAStallNeeds(t *testing.T) {
 		"noise at a high rate": {lineAt(5000, 50, 50, 50, 51), 243},
 		// 900 requests: (100 + 1.5 × (3 + 884 × 3 / 15)) × 1.2
 		"one piece in the last step is no bend": {lineAt(30, 50, 50, 50, 53), 444},
+		// Older run logs do not say whether replies came in turns: (100 + 1.5 × 59 / 4) × 1.2
+		"a small but steady rise": {together(lineAt(2, 50, 50.75, 51.75, 53.75), 0), 147},
 		// 10Mi in 5 s are 60Mi in 30 s: (100 + 1.5 × 60) × 1.2
 		"a pool that grows slowly": {keptBusy(lineAt(2, 50, 50, 50, 60), 10), 228},
 		// (15 + 60) / 15 for each of 44 more: (100 + 1.5 × (15 + 220)) × 1.2
