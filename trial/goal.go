@@ -185,6 +185,8 @@ type Range struct {
 	MaxRatio  float64  `json:"max_limit_request_ratio"`
 	// Spare is true if Max is what a quota or a node has room for in a test. A higher limit of today may stay.
 	Spare bool `json:"spare,omitempty"`
+	// Required is true if a quota refuses a Pod whose container has no such limit.
+	Required bool `json:"limit_required,omitempty"`
 }
 
 // Within returns the goal with its limits narrowed to the ranges, or an error if no value is left for one.

@@ -63,7 +63,7 @@ func (s SafeLimit) Sentences(of string, limit scenarios.Bytes) []string {
 		return []string{least + "."}
 	case stall.Unmeasured != "":
 		said := []string{"What a stall needs was not measured: " + stall.Unmeasured + "."}
-		if stall.KeepsLimit && limit == 0 {
+		if stall.KeepsLimit && limit == 0 { // only in the results of earlier releases
 			said = append(said, "So no memory limit"+of+" is added. "+
 				"--stall 0s adds one, and leaves no room for a stall.")
 		} else if stall.KeepsLimit {

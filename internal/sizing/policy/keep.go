@@ -86,6 +86,7 @@ func (d draft) reasonsToKeep() (floors []trial.Floor, unchanged *trial.Floor) {
 		switch {
 		case r.unchanged:
 			unchanged = cmp.Or(unchanged, &floor)
+		case floor.Amount == 0 && d.setting == memoryLimit && quotaDemandsALimit(d.goal, d.Evidence):
 		case floor.Amount > 0 || d.setting&requests == 0: // a limit may stay unset, but a request gets its first value
 			floors = append(floors, floor)
 		}

@@ -51,12 +51,20 @@ func (c container) asksForLowestLimit() bool {
 // because only the request is set. Only the request costs money, so a lower limit would be a risk that saves nothing.
 // The limit still rises if the container needs more.
 func LimitStays(g trial.Goal, e Evidence) bool {
-	if e.Resource != trial.Memory || g.Tuning.MemoryLimit != scenarios.KeepLimit {
+	if e.Resource != trial.Memory || g.Tuning.MemoryLimit != scenarios.KeepLimit || quotaDemandsALimit(g, e) {
 		return false
 	}
 	requestByDefault := g.DefaultMemoryRequest > 0 && g.DefaultMemoryRequest != g.DefaultMemoryLimit
 	hasRequest := g.Before.Request(e.Limit) > 0 || requestByDefault
 	return hasRequest && !memoryIsEqual(g, e.Container) && !e.FillsLimit
+}
+
+// quotaDemandsALimit reports whether a tested container has to get its first memory limit, because a ResourceQuota
+// refuses a Pod without one, and no LimitRange has a default.
+func quotaDemandsALimit(g trial.Goal, e Evidence) bool {
+	hasLimit := g.Before.Limit(e.Limit) > 0 || g.DefaultMemoryLimit > 0
+	isRequired := slices.ContainsFunc(rangesOf(g, e.Limit), func(r trial.Range) bool { return r.Required })
+	return isRequired && !hasLimit && !e.Untested
 }
 
 // heldInTrials returns a minimum for the memory limit: the memory that the container needed in the load tests, plus

@@ -55,36 +55,29 @@ func (c container) roomForStall() need {
 
 // whyStallKeepsLimit returns a reason to keep today's memory limit for the requests that would wait in the container
 // while a dependency does not answer. There is such a reason if their memory was not measured, or if the limit that
-// they need is near or above today's limit, or above the allowed maximum. Otherwise it returns "".
+// they need is near or above today's limit, or above the allowed maximum. Otherwise it returns "". A container without
+// a limit gets its first one in any case, because most clusters demand one.
 func (c container) whyStallKeepsLimit() string {
 	if c.PileUp == nil {
 		return ""
 	}
 	today := c.todaysLimit()
-	needsAFirstLimit := today == 0 && IsGuaranteed(c.goal)
-	if c.whyUnmeasured() != "" && !needsAFirstLimit {
-		const why = "what a stall needs was not measured"
-		if today == 0 && c.todaysRequest() == 0 {
-			return "not added: " + why
-		}
-		return notLowered + why
+	requestIsTheLimit := c.goal.Reserved.Fargate && c.todaysRequest() > 0
+	if c.whyUnmeasured() != "" && today > 0 {
+		return notLowered + "what a stall needs was not measured"
 	}
 	needed := c.limitForStall()
 	mayNeed := notLowered + "a stall may need " + c.text(float64(needed))
-	requestIsTheLimit := c.goal.Reserved.Fargate && c.todaysRequest() > 0
-	switch {
-	case today > 0:
+	if today > 0 {
 		return when(float64(needed)*Noise >= float64(today) || needed > c.Max, mayNeed)
-	case requestIsTheLimit && needed > c.todaysRequest():
-		return mayNeed
 	}
-	return when(needed > c.Max && !needsAFirstLimit, mayNeed+", which is more than is allowed")
+	return when(requestIsTheLimit && needed > c.todaysRequest(), mayNeed)
 }
 
 // pileUpText returns the sentence that explains a memory limit which was sized for the requests that wait in a stall.
 func (c container) pileUpText() string {
 	if c.whyUnmeasured() != "" {
-		return "a wide margin for a stall, which was not measured"
+		return "a wide margin, because no stall was tested"
 	}
 	return fmt.Sprintf("computed for %s queued while a dependency hangs for %s",
 		units.Count(c.requestsInStall(), "HTTP request"), units.Time(c.goal.Tuning.PileUp.Stall))

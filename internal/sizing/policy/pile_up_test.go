@@ -46,7 +46,7 @@ func TestAStallThatWasNotMeasuredLowersNoLimit(t *testing.T) {
 		"one piece":                  together(lineAt(2, 50, 50, 50, 53), 0),
 		"little beside spare memory": together(lineAt(2, 150, 150, 150, 156), 120),
 	} {
-		for _, today := range []scenarios.Bytes{0, 128 * mi, 2048 * mi} {
+		for _, today := range []scenarios.Bytes{128 * mi, 2048 * mi} {
 			g := asking(scenarios.LowestLimit)
 			g.Before[0].MemoryRequest = today
 			g.Before[0].MemoryLimit = today
@@ -59,22 +59,33 @@ func TestAStallThatWasNotMeasuredLowersNoLimit(t *testing.T) {
 	}
 }
 
-func TestANewServiceIsToldWhyItGetsNoLimit(t *testing.T) {
+func TestANewServiceAlwaysGetsALimit(t *testing.T) {
 	g := asking(scenarios.KeepLimit)
 	g.Before[0].MemoryRequest = 0
 	g.Before[0].MemoryLimit = 0
-	evidence := uses100(&PileUp{Rate: 2, Unmeasured: "it is switched off"})
-	limit := Size(g, evidence).Limit
-	if limit.Amount != 0 || !strings.HasPrefix(limit.Why(), "not added: ") {
+	limit := Size(g, uses100(&PileUp{Rate: 2, Unmeasured: "it is switched off"})).Limit
+	if !roundsUpTo(limit.Amount, 428) || !strings.Contains(limit.Why(), "no stall was tested") {
 		t.Errorf("%dMi: %s", limit.Amount/mi, limit.Why())
 	}
-	said := strings.Join(LeastSafe(g, evidence, 0).Sentences("", 0), " ")
-	if !strings.Contains(said, "no memory limit is added. --stall 0s adds one") {
-		t.Error(said)
+	if limit := Size(g, uses100(lineAt(500, 50, 80, 120, 200))).Limit; limit.Amount != memory.Max {
+		t.Errorf("an estimate above the bounds gives %dMi: %s", limit.Amount/mi, limit.Why())
 	}
-	evidence.PileUp = nil // as with --stall 0s
-	if Size(g, evidence).Limit.Amount == 0 {
-		t.Error("no limit is added, although no stall is asked for")
+}
+
+func TestAQuotaDemandsALimitBesideARequest(t *testing.T) {
+	for _, raiseOnly := range []bool{false, true} {
+		g := asking(scenarios.KeepLimit)
+		g.Tuning.RaiseOnly = raiseOnly
+		g.Before[0].MemoryRequest = 128 * mi
+		g.Before[0].MemoryLimit = 0
+		evidence := uses100(&PileUp{Rate: 2, Unmeasured: "it is switched off"})
+		if limit := Size(g, evidence).Limit; limit.Amount != 0 {
+			t.Errorf("without a quota, it gets %dMi: %s", limit.Amount/mi, limit.Why())
+		}
+		g.Ranges = []trial.Range{{Resource: trial.Memory, Max: 2048 * mi, Spare: true, Required: true}}
+		if limit := Size(g, evidence).Limit; !roundsUpTo(limit.Amount, 428) {
+			t.Errorf("under a quota, it gets %dMi: %s", limit.Amount/mi, limit.Why())
+		}
 	}
 }
 
@@ -246,7 +257,7 @@ func TestNoLimitIsLoweredOrAddedBelowTheLeastSafeOne(t *testing.T) {
 
 		limit, today := Size(g, f).Limit.Amount, int64(now.MemoryLimit)
 		least := int64(LeastSafe(g, f, limit).Least)
-		if tighter := limit > 0 && (today == 0 || limit < today); tighter && limit < least {
+		if tighter := limit > 0 && (today == 0 || limit < today); tighter && limit < min(least, f.Max) {
 			t.Errorf("seed %d: %dMi became %dMi, and %dMi is safe", seed, today/mi, limit/mi, least/mi)
 		}
 		f.PileUp = nil

@@ -100,7 +100,7 @@ func (k *Kube) underQuota(q core.ResourceQuota) []trial.Range {
 		more := k.subject.RoomInQuota(of.value(hard)-of.value(q.Status.Used[of.name])-of.value(of.own), pod)
 		for _, c := range w.Containers {
 			if most := of.limit(c.Resources) + more/max(tuned, 1); c.Tune && most > 0 {
-				all = append(all, trial.Range{Container: c.Name, Resource: of.r, Max: most, Spare: true})
+				all = append(all, trial.Range{Container: c.Name, Resource: of.r, Max: most, Spare: true, Required: true})
 			}
 		}
 	}

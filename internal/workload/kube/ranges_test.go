@@ -44,7 +44,7 @@ func TestUnderQuota(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var want []trial.Range
 			if c.want > 0 {
-				want = []trial.Range{{Container: "app", Resource: trial.CPU, Max: c.want, Spare: true}}
+				want = []trial.Range{{Container: "app", Resource: trial.CPU, Max: c.want, Spare: true, Required: true}}
 			}
 			k := &Kube{held: held{options: c.options}}
 			k.SetFile(scenarios.File{Workload: w})
