@@ -17,6 +17,8 @@ const (
 	stepDown = 1.15
 	// aboveHeld is tried first if the working set is far above what the container holds: the rest may be files that it read once.
 	aboveHeld = 1.06
+	// farBelow is the share of throttled periods from which a CPU limit that failed is far below the need.
+	farBelow = 0.3
 	// The need for CPU mostly lies between these multiples of the usage.
 	leastOfUsage, mostOfUsage = 1.05, 2.2
 )
@@ -34,6 +36,8 @@ type bracket struct {
 	// held is the memory that the first trial could not give back; 0: not known. measured: high is what that trial used.
 	held     float64
 	measured bool
+	// throttled is the share of periods that were throttled at low, if it is at least farBelow, and else 0.
+	throttled float64
 	// retry is a value that failed with no sign of this limit. It is tried again before that counts.
 	retry int64
 	// earlierNeed is what an earlier search found; 0: none did.
@@ -75,18 +79,35 @@ func (b *bracket) record(t *trial.Trial) {
 		b.high, b.passed, b.measured = value, t, false
 		if value <= b.low {
 			b.low, b.failed, b.lowIsUsage = max(b.Min, b.steps.Down(b.Resource, value/2)), nil, false
+			b.throttled = 0
 		}
 		return
 	}
 	b.low, b.failed = value, t
+	b.throttled = mostOf(t, b.Container, func(c trial.ContainerUse) float64 { return known(c.ThrottledRatio()) })
+	if b.Resource != trial.CPU || b.throttled < farBelow {
+		b.throttled = 0
+	}
 	if value >= b.high {
 		b.high, b.passed, b.measured = min(b.steps.Up(b.Resource, value*3/2+1), b.ample), nil, false
+	}
+	if b.passed == nil && b.throttled > 0 { // the guess may be just above, and would fail too
+		b.high = min(max(b.high, b.roundUp(float64(value)*(1+b.throttled))), b.ample)
 	}
 }
 
 // next is the value to try next: a step down, the middle, or an end that is only a guess; 0 if the limit is known within ratio.
 func (b *bracket) next(ratio float64) int64 {
 	middle := b.roundUp(math.Sqrt(float64(b.low) * float64(b.high)))
+	if b.throttled > 0 { // a value that is only a little higher would fail too
+		far := float64(b.low) * coarseRatio
+		if b.passed != nil {
+			far = min(far, float64(b.high)/ratio)
+		}
+		if value := b.roundUp(far); value < b.high || b.passed == nil {
+			middle = max(middle, value)
+		}
+	}
 	switch {
 	case b.held > 0 && b.failed == nil:
 		return b.below()
