@@ -124,6 +124,8 @@ rules:
 - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get]}
 # The copy's Pod keeps the labels by which no budget selects it.
 - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list]}
+# An annotation on the copy's Pod begins a stall of its dependencies; may be left out.
+- {apiGroups: [""], resources: [pods], verbs: [patch]}
 # If no limit explains why the copy fails, a container of Plimsoll's in its Pod sees for whom it waits; may be left out.
 - {apiGroups: [""], resources: [pods/ephemeralcontainers], verbs: [patch]}
 - {apiGroups: [""], resources: [pods/log], verbs: [get]}

@@ -93,8 +93,6 @@ type page struct {
 	Usage []drawing
 	// Versions show both versions of a check under the same requests.
 	Versions []drawing
-	// Stalls show the memory of requests that wait.
-	Stalls []drawing
 	// Calls is nil for one workload.
 	Calls *callMap
 	// Capacity puts the figures of the load before the trials.
@@ -163,7 +161,6 @@ func newPage(r Run) (page, error) {
 	var data pageData
 	if r.searches() {
 		p.Chain, data.Chain = chain(r)
-		p.Stalls = stallDrawings(r)
 	}
 	switch {
 	case r.Envelope != nil:

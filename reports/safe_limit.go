@@ -1,9 +1,6 @@
 package reports
 
 import (
-	"slices"
-	"strings"
-
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -42,21 +39,19 @@ func safeContainers(r Run) (all []safeContainer) {
 	return all
 }
 
-// measured is true if it has a line.
-func (c safeContainer) measured() bool { return c.Stall != nil && len(c.Stall.Line) > 0 }
-
-// urgent reports whether the printed limit is too low for a stall, or stays only because the stall was not measured.
-func (c safeContainer) urgent() bool {
-	return c.Exceeds(c.limit) || (c.Stall != nil && c.Stall.KeepsLimit)
-}
-
 const safeLimitsTitle = "The lowest safe memory limit"
 
-// urgentSafeLimits returns the sentences about stalls that the user may act on. A limit that covers a stall has none.
-func urgentSafeLimits(r Run) (sentences []string) {
+// failsInStall reports whether the memory limit that this evidence is about does not survive a stall.
+func failsInStall(safe *trial.SafeLimit) bool {
+	return safe != nil && safe.Stall != nil && safe.Stall.Failure != ""
+}
+
+// failedStalls returns a sentence for each memory limit that does not survive a stall. They are for the formats that
+// lack the table of the result.
+func failedStalls(r Run) (sentences []string) {
 	for _, c := range safeContainers(r) {
-		if c.urgent() {
-			sentences = lists.AppendNew(sentences, lists.Map(c.Sentences(c.of(r), c.limit), Clean)...)
+		if failsInStall(&c.SafeLimit) {
+			sentences = append(sentences, lists.Map(c.Sentences(c.of(r), c.limit), Clean)...)
 		}
 	}
 	return sentences
@@ -70,67 +65,16 @@ func (c safeContainer) of(r Run) string {
 	return " of " + c.name
 }
 
-// Memory has grown in a pile-up if it rose by a tenth, and by leastGrowth.
-const leastGrowth = 4 * scenarios.MiB
-
-// notable is true if the container's memory follows the requests in flight, if that is not known, or if it is urgent.
-func (c safeContainer) notable() bool {
-	if c.urgent() {
-		return true
-	}
-	if !c.measured() {
-		return c.Stall != nil // it has no figure to list
-	}
-	idle := c.Stall.Line[0].Memory
-	return c.Stall.Computed-idle >= max(idle/10, leastGrowth)
-}
-
-// splitNotable takes the first container if none is notable.
-func splitNotable(all []safeContainer) (notable, others []safeContainer) {
-	none := !slices.ContainsFunc(all, safeContainer.notable)
-	for i, c := range all {
-		if c.notable() || none && i == 0 {
-			notable = append(notable, c)
-		} else {
-			others = append(others, c)
-		}
-	}
-	return notable, others
-}
-
-// safeLimits name the lowest safe memory limit of each container, and the stall that its printed limit covers.
+// safeLimits name the lowest safe memory limit of each container, and say how its printed limit does in a stall.
 func safeLimits(r Run) (sentences []string) {
 	all := safeContainers(r)
 	if len(all) == 0 {
 		return noSafeLimit(r)
 	}
-	notable, others := splitNotable(all)
-	for _, c := range notable {
-		for _, text := range c.Sentences(c.of(r), c.limit) {
-			if c.measured() {
-				sentences = append(sentences, Clean(text))
-			} else { // all have the same reason
-				sentences = lists.AppendNew(sentences, Clean(text))
-			}
-		}
-	}
-	if len(others) > 0 {
-		sentences = append(sentences, otherSafeLimits(others))
+	for _, c := range all {
+		sentences = lists.AppendNew(sentences, lists.Map(c.Sentences(c.of(r), c.limit), Clean)...)
 	}
 	return sentences
-}
-
-// otherSafeLimits is one sentence for the containers that are not notable.
-func otherSafeLimits(others []safeContainer) string {
-	amount := func(c safeContainer) string { return trial.Memory.Text(int64(c.Least)) + " for " + c.name }
-	text := "The lowest safe limit is " + strings.Join(lists.Map(others, amount), ", ")
-	switch {
-	case slices.ContainsFunc(others, func(c safeContainer) bool { return !c.measured() }):
-		return text + "."
-	case len(others) == 1:
-		return text + ", whose memory hardly grew; its limit covers that stall."
-	}
-	return text + ". Their memory hardly grew, and their limits cover that stall."
 }
 
 // noSafeLimit is for values that no search has confirmed. It is empty for the searches of earlier versions.
@@ -163,7 +107,7 @@ func fleetSafeLimits(f Fleet) (all, urgent []string) {
 			}
 			sentences := lists.Map(c.Safe.Sentences(of, c.Tested.MemoryLimit), Clean)
 			all = append(all, sentences...)
-			if c.Safe.Stall != nil && c.Safe.Stall.KeepsLimit { // a limit that is too low has a warning
+			if failsInStall(c.Safe) {
 				urgent = lists.AppendNew(urgent, sentences...)
 			}
 		}

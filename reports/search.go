@@ -19,7 +19,6 @@ func addSearch(d *document.Document, r Run) {
 	d.Why = []string{whyFound(r)}
 	d.Tables = []document.Table{changesTable(r)}
 	d.Facts = []string{Cost(r), whyDearer(r), reservedFact(r), spareCPUFact(r)}
-	d.Safety = urgentSafeLimits(r)
 	basis := append(derivedSLOs(r), basisFact(r)...)
 	if !result.Verified { // the SLOs may be the reason
 		d.Why = append(d.Why, derivedSLOs(r)...)
@@ -104,14 +103,21 @@ func changesTable(r Run) document.Table {
 		}
 		t.Add(Clean(owner), Clean(setting), Clean(now), Clean(next), Clean(why))
 		t.Mark(3, tone)
-		if owner == "" && now == next {
-			t.Minor()
-		}
 		last = cmp.Or(owner, last)
 	}
 	for _, a := range Answers(r) {
-		if a.Recommended != nil && tuned(r.Goal, a.Container) {
-			add(a.Container, a.name(), a.Resource.Text(a.Before), a.Resource.Text(*a.Recommended), winningFloor(r, a))
+		if a.Recommended == nil || !tuned(r.Goal, a.Container) {
+			continue
+		}
+		isFurtherRow := a.Container == last
+		now, next := a.Resource.Text(a.Before), a.Resource.Text(*a.Recommended)
+		add(a.Container, a.name(), now, next, winningFloor(r, a))
+		safe := evidence(result, trial.Limit{Container: a.Container, Resource: a.Resource}).Safe
+		if a.Setting == "limit" && failsInStall(safe) {
+			t.Mark(3, document.Doubt)
+			t.Essential()
+		} else if isFurtherRow && now == next {
+			t.Minor()
 		}
 	}
 	for _, a := range result.Advice {
@@ -165,8 +171,8 @@ func reasons(r Run) (all []string) {
 		}
 		add(e.Request, " request "+e.RequestReason, e.RequestFloors)
 		add(e.Recommended, fmt.Sprintf(" limit %s: %s", e.Resource.Text(e.Recommended), e.LimitReason), e.Floors)
-		if s := e.Safe; s != nil && s.Stall != nil && s.Stall.Unmeasured != "" {
-			all = append(all, "  The lowest safe limit is not known.")
+		if s := e.Safe; s != nil && s.Stall != nil && (s.Stall.Unmeasured != "" || failsInStall(s)) {
+			continue
 		} else if s != nil {
 			all = append(all, fmt.Sprintf("  The lowest safe limit is %s: %s.", e.Resource.Text(int64(s.Least)), s.Why))
 		} else if e.LeastSafe > 0 && len(e.Floors) > 0 && e.Warm == nil {

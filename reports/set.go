@@ -112,6 +112,7 @@ func whereFlags(r Run) (flags string) {
 }
 
 // BesidePatch names what Patch and HelmValues, which are for one object, leave out of the recommended set; empty: nothing.
+// It also says if a memory limit does not survive a stall.
 func BesidePatch(r Run) string {
 	result, _ := r.ended()
 	var lines []string
@@ -121,5 +122,5 @@ func BesidePatch(r Run) string {
 			lines = append(lines, "  "+Clean(commands[i]))
 		}
 	}
-	return strings.Join(lines, "\n")
+	return strings.Join(append(lines, failedStalls(r)...), "\n")
 }

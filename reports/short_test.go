@@ -103,30 +103,12 @@ func TestAFleetWithoutAProblemIsShort(t *testing.T) {
 	if strings.Count(text, "needs spare CPU") != 1 {
 		t.Errorf("want one line on spare CPU:\n%s", text)
 	}
-	for _, remark := range []string{"forbidden", "covers a stall"} {
+	for _, remark := range []string{"forbidden", "survived a stall"} {
 		if strings.Contains(text, remark) {
 			t.Errorf("the short result has %q:\n%s", remark, text)
 		}
 		if !strings.Contains(long.String(), remark) || !strings.Contains(page.String(), remark) {
 			t.Errorf("the details lack %q", remark)
-		}
-	}
-}
-
-func TestALimitThatStaysForLackOfAPileUpNamesTheFlag(t *testing.T) {
-	for _, keeps := range []bool{true, false} {
-		r := withoutProblem(1)
-		r.Result.Result.Evidence[0].Safe.Stall = &trial.Stall{Unmeasured: "every request may write", KeepsLimit: keeps}
-		row := FleetRow{State: FleetPassed, Done: true}
-		row.SetRun(r)
-		var fleet bytes.Buffer
-		if err := FleetText(&fleet, Fleet{Rows: []FleetRow{row}}, nil); err != nil {
-			t.Fatal(err)
-		}
-		for _, text := range []string{string(render(t, plainText, r)), fleet.String()} {
-			if strings.Contains(text, "--stall 0s") != keeps || strings.Contains(text, "may write") != keeps {
-				t.Errorf("the limit stays for that reason: %v\n%s", keeps, text)
-			}
 		}
 	}
 }

@@ -70,11 +70,12 @@ func Text(w io.Writer, r Run, style Style) error {
 	return write(w, d.Text(style.inner()))
 }
 
-// changesNothing reports whether a search has confirmed today's values, with no advice on runtimes or autoscalers.
+// changesNothing reports whether a search has confirmed today's values, with no advice on runtimes, autoscalers or
+// a stall.
 func changesNothing(r Run) bool {
 	result, _ := r.ended()
 	return result.Verified && slices.Equal(result.Settings, r.Goal.Before) &&
-		len(result.Advice)+len(result.Autoscalers) == 0
+		len(result.Advice)+len(result.Autoscalers)+len(failedStalls(r)) == 0
 }
 
 // briefLines leave one of 20 for the path of the report, which has all that they lack.

@@ -169,6 +169,7 @@ func caveats(r Run) (all []caveat) {
 	add(assumed(r) != "", "only for assumed traffic", fmt.Sprintf("Not for production yet: plimsoll assumed the %s of the requests.", strings.Join(r.File.Traffic.Assumed, " and ")))
 	add(together(r) == trial.Fail, "the trial with the autoscalers failed", whyTogether(r))
 	add(together(r) == trial.Inconclusive, "the trial with the autoscalers could not be judged", whyTogether(r))
+	add(len(failedStalls(r)) > 0, "a memory limit does not survive a stall", "")
 	add(r.searches() && result.Outcome != trial.Derived, "they may be larger than needed", "")
 	if c := r.Check; c != nil {
 		add(c.Unseen != "", "a regression could have gone unseen", "")

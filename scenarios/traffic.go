@@ -194,8 +194,13 @@ const (
 // DefaultConnections are enough to reach every worker of a service that shares its connections out among processes.
 const DefaultConnections = 32
 
+// DefaultMaxInFlight is Traffic.MaxInFlight if the scenario file does not set it.
+const DefaultMaxInFlight = 1000
+
 func defaultTraffic() Traffic {
-	return Traffic{Protocol: HTTP1, Timeout: 10 * time.Second, MaxInFlight: 1000, Arrivals: Uniform, Seed: 1}
+	return Traffic{
+		Protocol: HTTP1, Timeout: 10 * time.Second, MaxInFlight: DefaultMaxInFlight, Arrivals: Uniform, Seed: 1,
+	}
 }
 
 func trafficFields(d *draft) []field {

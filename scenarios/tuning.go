@@ -46,7 +46,7 @@ const (
 
 // PileUp is about the requests that wait in a service while a dependency stalls. The zero value covers no stall.
 type PileUp struct {
-	// Requests is the most that a search sends at once, to measure their memory; 0: it sends none.
+	// Requests is the most that may reach a dependency at once, in a pile-up or after a stall; 0: a search has neither.
 	Requests int `json:"requests"`
 	// Stall is how long a memory limit has to bear such a wait, at the peak rate.
 	Stall time.Duration `json:"stall_ns"`
@@ -128,7 +128,8 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 			doc: "`keep` leaves a memory limit above its request as it is, unless a lower one " +
 				"[saves something](values.md#the-memory-limit). `lowest` asks for the lowest safe limit."},
 		{key: "pile_up", value: object(nil, "tuning.pile_up", func() []field { return pileUpFields(&t.PileUp) }),
-			doc: "How `tune` makes room for the requests that [wait while a dependency stalls](memory.md#a-stall)."},
+			doc: "How `tune` tests the memory of the requests that " +
+				"[wait while a dependency stalls](memory.md#a-stall)."},
 		{key: "budget", value: object(nil, "tuning.budget", func() []field {
 			return []field{
 				{key: "trials", value: scalar(&t.MaxTrials, whole(1, 1000)), doc: "The maximum number of trials in a search. A few final checks, such as the burst, run on top of this number."},
@@ -154,11 +155,11 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 func pileUpFields(p *PileUp) []field {
 	return []field{
 		{key: "requests", value: scalar(&p.Requests, whole(0, 256)),
-			doc: "The most requests that are sent at once, to measure their memory. " +
-				"Each may take a connection to your database. With fewer than 4, none are sent."},
+			doc: "The most connections that a dependency gets after a stall, unless it had more before. " +
+				"If no stall can be made, so many requests are sent at once instead. Fewer than 4 turn both off."},
 		{key: "stall", value: scalar(&p.Stall, duration(0, LongestStall)),
-			doc: "How long a stall the lowest safe limit covers, at the peak rate. " +
-				"`0s` covers none, and sends nothing."},
+			doc: "How long the dependencies of the copy hang, at the peak rate. " +
+				"`0s` makes no stall, and leaves no room for one."},
 		{key: "max_in_flight", value: scalar(&p.MaxInFlight, whole(1, 1_000_000)),
 			doc: "The most requests that can wait in one Pod: the cap of your gateway, or of your server's workers."},
 	}

@@ -26,9 +26,9 @@ func withBurst(s scenarios.Scenario, rate float64) scenarios.Scenario {
 	return s
 }
 
-// slos that a step is judged by. A burst may miss them: it has to be got over.
+// slos that a step is judged by. A burst or a stall may miss them: it has to be got over.
 func (g Goal) slos(step Step) []scenarios.SLO {
-	if step.Purpose == Burst {
+	if step.Purpose == Burst || step.Purpose == Stalled {
 		return nil
 	}
 	if len(step.CollectedHeaps) > 0 { // the pauses are Plimsoll's, and such a trial confirms nothing

@@ -56,7 +56,9 @@ const fewHits = 20
 func rareKinds(trials []Trial) (all []string) {
 	var kinds []KindLoad
 	for _, t := range trials {
-		if t.Verdict.Judgement != Pass || t.Step.Purpose == Burst || t.Observation.Load == nil || len(t.Observation.Load.Kinds) < 2 {
+		isOverloaded := t.Step.Purpose == Burst || t.Step.Purpose == Stalled
+		if t.Verdict.Judgement != Pass || isOverloaded || t.Observation.Load == nil ||
+			len(t.Observation.Load.Kinds) < 2 {
 			continue
 		}
 		for i, k := range t.Observation.Load.Kinds {

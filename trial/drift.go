@@ -10,6 +10,9 @@ import (
 // what a hit costs: the hits were not all answered by the Pods under test, or these were killed.
 func (t Trial) PodUse(container string) (rate, cores float64, ok bool) {
 	o, replicas := t.Observation, 0.0
+	if t.Step.Purpose == Stalled {
+		return 0, 0, false
+	}
 	if o.Load == nil || o.Load.Throughput <= 0 || o.Load.Throughput < 0.9*o.Load.Achieved || len(o.Kills) > 0 {
 		return 0, 0, false
 	}

@@ -34,6 +34,8 @@ type Goal struct {
 	Startup time.Duration `json:"startup_ns,omitempty"`
 	// Shaped: the load can take shapes that the file does not have, such as a burst. That of another program can't.
 	Shaped bool `json:"shaped_load,omitempty"`
+	// MakesStalls is true if the dependencies of the workload can be made to hang in a trial.
+	MakesStalls bool `json:"makes_stalls,omitempty"`
 	// DefaultCPULimit is what a LimitRange gives a container without a CPU limit; 0: none.
 	DefaultCPULimit scenarios.MilliCPU `json:"default_cpu_limit_millicores,omitempty"`
 	// DefaultMemoryLimit and DefaultMemoryRequest are the same for memory.
@@ -105,6 +107,7 @@ func NewGoal(f scenarios.File) Goal {
 		Shaped:    len(f.Traffic.Command) == 0,
 	}
 	g.LeastWarmup = f.Traffic.LongestVisit()
+	g.MakesStalls = f.Workload.Kind == scenarios.Simulated
 	if f.Job != nil || f.Traffic.Queue != nil { // no requests wait in a Job, and messages wait in their broker
 		g.Tuning.PileUp = scenarios.PileUp{}
 	}
@@ -149,6 +152,9 @@ func (s Step) Load(scenario scenarios.Scenario) scenarios.Scenario {
 	}
 	if s.Purpose == Burst {
 		return withBurst(scenario, s.Rate)
+	}
+	if s.Purpose == Stalled {
+		return withStall(scenario, s.Rate, s.For)
 	}
 	if s.Rate > 0 {
 		scenario.Stages = slices.DeleteFunc([]scenarios.Stage{{From: s.Rate / 2, To: s.Rate, For: scenario.Warmup}, {From: s.Rate, To: s.Rate, For: s.For}},

@@ -25,7 +25,7 @@ import (
 //  6. A limit was used up although every SLO was met: failed. It may not hold tomorrow.
 //  7. The load was too little: inconclusive.
 //
-// A failure on a machine whose CPUs others took is inconclusive.
+// A failure on a machine whose CPUs others took is inconclusive. A trial with a stall has rules of its own.
 func Judge(goal Goal, step Step, o Observation) Verdict {
 	j := newJudging(goal, step, o)
 	if (step.Soak() || step.looksForLeaks()) && o.Job == nil {
@@ -64,6 +64,9 @@ func newJudging(goal Goal, step Step, o Observation) *judging {
 func (j *judging) verdict() Verdict {
 	if j.o.Job != nil {
 		return j.jobVerdict()
+	}
+	if j.step.Purpose == Stalled {
+		return j.stallVerdict()
 	}
 	for _, ask := range []func() (Verdict, bool){
 		j.voided, j.killed, j.neverReady, j.thrashed, j.recovered, j.doubted, j.endedEarly, j.noStandard,

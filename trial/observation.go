@@ -51,6 +51,10 @@ type Observation struct {
 	Kills []Kill `json:"kills,omitempty"`
 	// PileUp followed the load, and no other figure counts it. It is absent unless the step asked for one.
 	PileUp *PileUp `json:"pile_up,omitempty"`
+	// Stall is absent unless the purpose of the trial was Stalled.
+	Stall *StallRun `json:"stall,omitempty"`
+	// Dependencies are absent unless a sidecar in a cluster has looked for them, as in the first trial of a search.
+	Dependencies *Dependencies `json:"dependencies,omitempty"`
 	// Live is what production had shown by the end of the trial.
 	Live []LiveUse `json:"live,omitempty"`
 	// Queries has the results for the SLOs on queries.

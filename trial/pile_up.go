@@ -6,12 +6,13 @@ import (
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
-// PileUp is what requests that were sent at once did to the memory of the first replica.
+// PileUp is what requests that were sent at once did to the memory of the first replica. It gives a rough estimate for
+// a workload whose dependencies can't be made to hang.
 type PileUp struct {
 	// Share of the traffic may wait for a dependency, 0–1. The rest is static files.
 	Share float64      `json:"waiting_ratio,omitempty"`
 	Lines []PileUpLine `json:"lines,omitempty"`
-	// InTurns is true if the replies came a few at a time, even after the server had time to start more workers.
+	// InTurns is set only in the run logs of earlier releases: the replies came a few at a time.
 	InTurns bool `json:"in_turns,omitempty"`
 	// Unmeasured says why no line has points.
 	Unmeasured string        `json:"unmeasured,omitempty"`
@@ -25,13 +26,10 @@ type PileUpLine struct {
 	Points []PileUpPoint `json:"points,omitempty"`
 	// OOMKilled: the pile-up ran it out of memory, so it has no Points.
 	OOMKilled bool `json:"oom_killed,omitempty"`
-	// Garbage is what each request left behind when they came one after the other.
+	// Garbage, Spare and Busy are set only in the run logs of earlier releases, which corrected the line by them.
 	Garbage scenarios.Bytes `json:"garbage_per_hit_bytes,omitempty"`
-	// Spare is how far the first point lies above the least memory of the trial before it. Requests may reuse that
-	// memory, as they do idle workers, and then the line does not show them.
-	Spare scenarios.Bytes `json:"spare_bytes,omitempty"`
-	// Busy is the part of the last point that came while the server was kept busy, because requests had queued.
-	Busy scenarios.Bytes `json:"busy_bytes,omitempty"`
+	Spare   scenarios.Bytes `json:"spare_bytes,omitempty"`
+	Busy    scenarios.Bytes `json:"busy_bytes,omitempty"`
 }
 
 // PileUpPoint is the most that a container held with so many requests in flight.
@@ -43,7 +41,7 @@ type PileUpPoint struct {
 // leastPileUp gives a line with more than one step.
 const leastPileUp = 4
 
-// PileUpRequests is the most that a search sends at once; 0: it sends no pile-up.
+// PileUpRequests is the most that a search sends at once; 0: it sends no pile-up, and makes no stall.
 func (g Goal) PileUpRequests() int {
 	asked := g.Tuning.PileUp
 	if !g.Tuning.Memory || asked.Stall == 0 || asked.Requests < leastPileUp {

@@ -242,9 +242,12 @@ func (r Result) Under() Settings {
 }
 
 // At are the trials at the limits of Settings. Earlier versions ran none if there was no CPU limit: then those at Tested.
+// Trials with a stall are left out, because their usage and their response times are not those of the service.
 func (r Result) At(trials []Trial) []Trial {
 	at := func(settings Settings) []Trial {
-		return slices.DeleteFunc(slices.Clone(trials), func(t Trial) bool { return !t.Step.Settings.SameLimits(settings) })
+		return slices.DeleteFunc(slices.Clone(trials), func(t Trial) bool {
+			return !t.Step.Settings.SameLimits(settings) || t.Step.Purpose == Stalled
+		})
 	}
 	if all := at(r.Settings); len(all) > 0 {
 		return all

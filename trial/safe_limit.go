@@ -8,7 +8,7 @@ import (
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
-// SafeLimit is the least memory limit that covers the test, production and a stall. No trial has run that stall.
+// SafeLimit is the least memory limit that covers the test, production and a stall.
 type SafeLimit struct {
 	Least scenarios.Bytes `json:"least_bytes"`
 	// Why is the clause of the floor that sets it.
@@ -19,40 +19,61 @@ type SafeLimit struct {
 	Stall *Stall `json:"stall,omitempty"`
 }
 
-// Stall is what one container needs while a dependency does not answer.
+// Stall is how a container does at its recommended memory limit while its dependencies do not answer.
 type Stall struct {
-	// Length of the stall that the lowest safe limit covers.
 	Length time.Duration `json:"length_ns"`
-	// Rate is how many requests a second begin to wait in one Pod. InFlight of them wait at the end.
+	// Rate is how many requests a second arrive at one Pod. InFlight of them waited at most.
 	Rate     float64 `json:"hits_per_second"`
 	InFlight int     `json:"in_flight"`
-	// Unmeasured says why there is no Line. The lowest safe limit is then only a guess with a wide margin.
+	// NoDependency is true if the service talks to nobody, so that it needs no room for a stall.
+	NoDependency bool `json:"no_dependency,omitempty"`
+	// Trial is the number of the trial with that stall. If one was needed and there was none, Unmeasured says why.
+	Trial      int    `json:"trial,omitempty"`
 	Unmeasured string `json:"unmeasured,omitempty"`
-	// KeepsLimit is true if today's limit stays only because the stall was not measured.
-	KeepsLimit bool `json:"keeps_limit,omitempty"`
-	// Killed is true if the stall was not measured because the pile-up ran the container out of memory.
-	Killed bool `json:"killed,omitempty"`
-	// Line is what the container held with more and more requests at once.
-	Line []PileUpPoint `json:"line,omitempty"`
-	// Computed is where the line ends if it is extended to InFlight, before any headroom.
-	Computed scenarios.Bytes `json:"computed_bytes,omitempty"`
-	// LevelsOff is true if the last requests added next to nothing, as with a fixed pool of workers.
-	LevelsOff bool `json:"levels_off,omitempty"`
-	// Fits is how many requests in flight the recommended limit has room for, and Covers the stall that brings them.
-	Fits   int           `json:"fits_in_flight,omitempty"`
-	Covers time.Duration `json:"covers_ns,omitempty"`
-	// CoversAny is true if Fits is all that can wait in one Pod, or if no limit is recommended.
-	CoversAny bool `json:"covers_any,omitempty"`
+	// Failure says how the container failed in that trial, such as "it was OOM-killed". It is empty if it survived.
+	Failure string `json:"failure,omitempty"`
+	// Survives is a higher limit at which it survived. It is 0 unless there is a Failure, and such a limit was found.
+	Survives scenarios.Bytes `json:"survives_at_bytes,omitempty"`
+
+	// The other fields are set only in the results of earlier releases, which extended a line of measurements to
+	// InFlight requests. Computed is the end of that line. Fits is how many requests the limit had room for, and Covers
+	// is the stall that brings them.
+	KeepsLimit bool            `json:"keeps_limit,omitempty"`
+	Killed     bool            `json:"killed,omitempty"`
+	Line       []PileUpPoint   `json:"line,omitempty"`
+	Computed   scenarios.Bytes `json:"computed_bytes,omitempty"`
+	LevelsOff  bool            `json:"levels_off,omitempty"`
+	Fits       int             `json:"fits_in_flight,omitempty"`
+	Covers     time.Duration   `json:"covers_ns,omitempty"`
+	CoversAny  bool            `json:"covers_any,omitempty"`
 }
 
-// Exceeds reports whether limit is known to be below the lowest safe one. A limit of 0 is not set.
+// Outcome returns the words that follow the reason for a memory limit, such as "it survived a stall of 30 s". If the
+// limit does not survive, they also say what would.
+func (s Stall) Outcome() string {
+	stall := "a stall of " + units.Time(s.Length)
+	switch {
+	case s.Trial == 0:
+		return "no stall was tested"
+	case s.Failure == "":
+		return "it survived " + stall
+	}
+	remedy := "Cap its workers below that"
+	if s.Survives > 0 {
+		remedy = Memory.Text(int64(s.Survives)) + " survives; or cap its workers below that number"
+	}
+	return fmt.Sprintf("it does not survive %s: %s with %s waiting. %s",
+		stall, s.Failure, units.Count(s.InFlight, "request"), remedy)
+}
+
+// Exceeds reports whether limit is known to be too low. A limit of 0 is not set.
 func (s SafeLimit) Exceeds(limit scenarios.Bytes) bool {
 	guessed := s.Stall != nil && s.Stall.Unmeasured != "" && !s.Stall.Killed
 	return limit > 0 && limit < s.Least && !guessed
 }
 
-// Sentences name the lowest safe limit, and the stall that the recommended limit covers. A limit of 0 is not set.
-// Each sentence fits a line. of is like " of app", or empty if the container is clear.
+// Sentences name the lowest safe limit, and say how the recommended limit does in a stall. A limit of 0 is not set.
+// of is like " of app", or empty if the container is clear.
 func (s SafeLimit) Sentences(of string, limit scenarios.Bytes) []string {
 	least := fmt.Sprintf("The lowest safe memory limit%s is %s", of, Memory.Text(int64(s.Least)))
 	if s.TestAlone {
@@ -61,34 +82,16 @@ func (s SafeLimit) Sentences(of string, limit scenarios.Bytes) []string {
 	switch stall := s.Stall; {
 	case stall == nil:
 		return []string{least + "."}
+	case stall.NoDependency:
+		return []string{least + ".", "The service talks to nobody, so it needs no room for a stall."}
 	case stall.Unmeasured != "":
-		said := []string{"What a stall needs was not measured: " + stall.Unmeasured + "."}
-		if stall.KeepsLimit && limit == 0 { // only in the results of earlier releases
-			said = append(said, "So no memory limit"+of+" is added. "+
-				"--stall 0s adds one, and leaves no room for a stall.")
-		} else if stall.KeepsLimit {
-			said = append(said, "So the memory limit"+of+" stays. "+
-				"--stall 0s lowers it, and leaves no room for a stall.")
-		}
-		return said
+		return []string{"No stall was tested: " + stall.Unmeasured + "."}
+	case stall.Trial == 0:
+		return []string{least + ", computed for a dependency that stalls for " + units.Time(stall.Length) + "."}
 	}
-	least += fmt.Sprintf(", computed for a dependency that stalls for %s.", units.Time(s.Stall.Length))
-	if limit == 0 {
-		return []string{least}
+	outcome := fmt.Sprintf("The memory limit%s is %s, and %s.", of, Memory.Text(int64(limit)), s.Stall.Outcome())
+	if s.Stall.Failure != "" {
+		return []string{outcome}
 	}
-	return []string{least, s.Stall.coveredBy(limit, limit < s.Least)}
-}
-
-func (s Stall) coveredBy(limit scenarios.Bytes, tooLow bool) string {
-	covers := "The limit of " + Memory.Text(int64(limit)) + " covers "
-	if tooLow {
-		covers = "The limit of " + Memory.Text(int64(limit)) + " is below that: it covers "
-	}
-	switch {
-	case s.CoversAny:
-		return covers + "any stall, if at most " + units.Count(s.Fits, "request") + " can wait in a Pod."
-	case s.Covers < time.Second:
-		return covers + "a stall of less than a second."
-	}
-	return fmt.Sprintf("%sa stall of %s, with %s in flight.", covers, units.Time(s.Covers), units.Count(s.Fits, "request"))
+	return []string{outcome, least + "."}
 }

@@ -70,6 +70,8 @@ func (j *judging) excused(v Verdict) Verdict {
 		slices.ContainsFunc(j.near, func(n nearLimit) bool { return n.mode == CPUPegged || n.mode == Thrashing }) ||
 		v.Culprit != nil && (!waited || j.step.Purpose == Probe)
 	switch {
+	case j.step.Purpose == Stalled: // it has been judged with the machine in mind
+		return v
 	case v.Judgement == Pass || v.Fix != "" || v.Judgement == Fail && (own || why == "") || j.o.Has(StoppedByUser):
 		return v
 	case j.o.BusyWith != "":

@@ -43,6 +43,7 @@ const (
 	Burst    Purpose = "burst"     // a short burst, from which the workload has to recover
 	LiveData Purpose = "live_data" // the soak of a check in which heaps are made to collect, to show a leak
 	Scaling  Purpose = "scaling"   // the load that a Pod has before an HPA's new Pod is Ready
+	Stalled  Purpose = "stall"     // the peak rate, while the dependencies hang
 )
 
 // Step is one trial to run, or the end of the search if Result is set.
@@ -73,6 +74,7 @@ type Step struct {
 	Within time.Duration `json:"within_ns,omitempty"`
 	// Rate replaces the stages of the scenario: it rises from half of this during the warm-up, and then stays for For. In hits per second
 	// over all replicas; 0: the scenario runs as it is. For a Burst it is the rate before and after.
+	// For a trial that is Stalled, For is the length of the stall.
 	Rate float64       `json:"rate_hits_per_second,omitempty"`
 	For  time.Duration `json:"for_ns,omitempty"`
 	// Replicas to run; 0: those of the goal.

@@ -34,6 +34,7 @@ const (
 	OOMStart        Mode = "oom_at_start"     // the same before it was Ready
 	ChildOOM        Mode = "child_oom"        // a child process; the container lived on
 	Thrashing       Mode = "thrashing"        // memory just below need: no kill, but pages are read back again and again
+	OutOfHeap       Mode = "out_of_heap"      // its runtime logged that its heap ran out in a stall
 	Crashed         Mode = "crash"            // it exited by itself
 	Liveness        Mode = "liveness_kill"
 	NotReady        Mode = "never_ready" // in time
@@ -56,6 +57,8 @@ type Verdict struct {
 	Why string `json:"why"`
 	// Fix says what to change in the scenario file before another trial makes sense; empty: nothing.
 	Fix string `json:"fix,omitempty"`
+	// NoStall is true if the trial is inconclusive because no stall can be made. It is not repeated.
+	NoStall bool `json:"no_stall,omitempty"`
 	// UsedUp says which limit a passed trial used up because it may not be larger.
 	UsedUp string `json:"edge,omitempty"`
 	// Margins of SLOs in the order of the file, then of limits.

@@ -49,6 +49,7 @@ func (s *search) confirm() trial.Step {
 	if s.goal.Tuning.Probe == s.goal.Tuning.Confirm && slices.ContainsFunc(s.limits, func(l limit) bool { return l.fills && l.facts.Heap != nil }) {
 		before = append(before, trial.Step{Purpose: trial.Shape, Scenario: s.goal.Tuning.Probe, Reason: "scenario " + s.goal.Tuning.Probe + " with a full heap"})
 	}
+	stallsFirst := true
 	switch p := s.proofs; {
 	case p.stuck && p.failed.Verdict.Culprit != nil:
 		return s.end(trial.NotConfirmed, proofName(p.failed.Step)+" fails even with the largest limits allowed: "+p.failed.Verdict.Why)
@@ -60,8 +61,15 @@ func (s *search) confirm() trial.Step {
 		step := p.failed.Step
 		step.Reason, step.KilledBefore = p.failed.Verdict.Why+": once more", nil
 		before = []trial.Step{step}
+		stallsFirst = false
 	case s.soaks.failed > 0, s.soaks.growing, s.soaks.filling != nil, s.awaitsLiveData():
 		before, after = nil, append(before, after...)
+		stallsFirst = false
+	}
+	if stallsFirst { // a stall is the likeliest to change a limit
+		if step, open := s.stall(); open {
+			return step
+		}
 	}
 	if step, open := s.unproven(before); open {
 		return step
@@ -69,8 +77,14 @@ func (s *search) confirm() trial.Step {
 	if step, open := s.soak(); open {
 		return step
 	}
+	if step, open := s.stall(); open {
+		return step
+	}
 	if step, open := s.unproven(after); open {
 		return step
+	}
+	if l := s.unprovenInStall(); l != nil {
+		return s.endWithoutSurvival(l)
 	}
 	if step, open := s.scaling(); open {
 		return step
@@ -78,11 +92,15 @@ func (s *search) confirm() trial.Step {
 	return s.derived()
 }
 
-// tightensALimit is true if a limit is lowered or added, or if the user has asked for the lowest.
+// tightensALimit reports whether a limit is lowered or added, or whether the user has asked for the lowest. Memory does
+// not count after a stall, whose backlog is worse than any burst.
 func (s *search) tightensALimit() bool {
-	return s.goal.Tuning.MemoryLimit != scenarios.KeepLimit || slices.ContainsFunc(s.limits, func(l limit) bool {
+	stalled := s.hasSurvivedAStall()
+	asksForLowest := s.goal.Tuning.MemoryLimit != scenarios.KeepLimit
+	return (asksForLowest && !stalled) || slices.ContainsFunc(s.limits, func(l limit) bool {
 		limit, today := l.sizes.Limit.Amount, s.goal.Before.Limit(l.Limit)
-		return limit > 0 && (today == 0 || limit < today)
+		tightens := limit > 0 && (today == 0 || limit < today)
+		return tightens && (l.Resource == trial.CPU || !stalled)
 	})
 }
 
@@ -120,7 +138,8 @@ func (s *search) passed(step trial.Step) *trial.Trial {
 }
 
 func sameLoad(a, b trial.Step) bool {
-	return a.Scenario == b.Scenario && a.Rate == b.Rate && (a.Purpose == trial.Burst) == (b.Purpose == trial.Burst)
+	return a.Scenario == b.Scenario && a.Rate == b.Rate && a.For == b.For &&
+		(a.Purpose == trial.Burst) == (b.Purpose == trial.Burst)
 }
 
 func proofName(step trial.Step) string {

@@ -17,11 +17,10 @@ import (
 // Decide returns the next step of a search, or its result. The same trials always give the same step.
 //
 //  1. One trial with ample limits shows what the workload uses, and how long trials have to be if the file leaves that open.
-//     A pile-up follows it, and shows what requests in flight cost.
 //  2. Each limit in turn is searched, as long as that can change its value. Memory goes down from what was used, and CPU is bisected.
 //  3. internal/sizing/policy turns all that is known into values.
-//  4. Every scenario, a soak and a burst confirm exactly these values, on fresh replicas. The soak lasts until the service has settled.
-//     If one of them fails, the limit that was hit goes up.
+//  4. A stall, every scenario, a soak and a burst confirm exactly these values, on fresh replicas. The soak lasts
+//     until the service has settled. If one of them fails, the limit that was hit goes up.
 //  5. With an HPA, one trial shows how late it may act.
 //
 // A trial tries one limit. Those found before it are at their recommended values, the others are ample. Of an application, it tries one
@@ -66,8 +65,8 @@ const (
 )
 
 func (s *search) next() trial.Step {
-	if n := len(s.trials); n > 0 && s.trials[n-1].Verdict.Judgement == trial.Inconclusive && s.trials[n-1].Step.Purpose != trial.Scaling {
-		return s.repeat(&s.trials[n-1])
+	if last := s.last(); last != nil && isToBeRepeated(last) {
+		return s.repeat(last)
 	}
 	if s.firstPass == nil {
 		return s.begin()
@@ -88,6 +87,12 @@ func (s *search) next() trial.Step {
 		return s.probe(i, value)
 	}
 	return s.confirm()
+}
+
+// isToBeRepeated reports whether a trial could not be judged, and another try may do better. The trials for an HPA have
+// their own repeats.
+func isToBeRepeated(t *trial.Trial) bool {
+	return t.Verdict.Judgement == trial.Inconclusive && !t.Verdict.NoStall && t.Step.Purpose != trial.Scaling
 }
 
 // nextProbe returns the first limit that is not known well enough, and the value to try; 0 if there is none.
@@ -111,6 +116,8 @@ func (s *search) toTry(l *limit) int64 {
 		return 0
 	case l.facts.Earlier > 0 && l.failed != nil && (l.measured || l.high == l.earlierNeed):
 		return 0 // the earlier result holds
+	case l.facts.Earlier > 0 && l.awaitsStall():
+		return 0 // the stall will show whether less can do
 	case l.collects:
 		return s.fullHeapProbe(l)
 	case l.Resource == trial.CPU && decides != trial.FromTest && decides != trial.FromEarlier:
@@ -254,7 +261,8 @@ func (s *search) spent() (all, overhead time.Duration) {
 
 // onTop of the number of trials that the budget allows are those that confirm besides the soak: how many there are depends on the file.
 func onTop(step trial.Step) bool {
-	return slices.Contains([]trial.Purpose{trial.Validate, trial.Shape, trial.Quota, trial.Burst, trial.Scaling}, step.Purpose)
+	confirming := []trial.Purpose{trial.Validate, trial.Shape, trial.Quota, trial.Burst, trial.Stalled, trial.Scaling}
+	return slices.Contains(confirming, step.Purpose)
 }
 
 // OnTopText follows the number of trials in a budget.

@@ -32,7 +32,7 @@ func expectWith(g trial.Goal, probes int) (trials int, load time.Duration) {
 	for _, step := range confirming {
 		load += lengthOf(g, step)
 	}
-	if g.PileUpRequests() > 0 {
+	if g.PileUpRequests() > 0 && g.StallLength() == 0 {
 		load += pileUpTakes
 	}
 	probes = min(probes, max(g.Tuning.MaxTrials-2, 0))
@@ -55,9 +55,15 @@ func expectedProbes(g trial.Goal) (n int) {
 // confirmingOf a goal are the trials that it needs at least after the search, without their settings.
 func confirmingOf(g trial.Goal) []trial.Step {
 	before, after := proofsOf(g)
+	if g.StallLength() > 0 {
+		before = append(before, stallStep(g))
+	}
 	return append(append(before, trial.Step{Purpose: trial.Confirm, Scenario: g.Tuning.Confirm}), after...)
 }
 
 func lengthOf(g trial.Goal, step trial.Step) time.Duration {
+	if step.Purpose == trial.Stalled { // it ends when the backlog is gone
+		return g.Scenario(step.Scenario).Warmup + trial.StallLead + step.For + usualRecovery
+	}
 	return g.Timed(step).Load(g.Scenario(step.Scenario)).Duration()
 }

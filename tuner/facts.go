@@ -31,7 +31,6 @@ func (s *search) newLimit(searched trial.Searched) limit {
 	if l.Resource == trial.Memory {
 		l.facts.Shared = sharedOf(s.firstPass, l.Container)
 		l.facts.Production = policy.ProductionOf(l.Limit, s.liveUses(l.Limit))
-		l.facts.PileUp = s.pileUpIn(l.Container)
 		s.findHeap(&l)
 		if policy.StaysUnlimited(s.goal, l.facts) { // without a limit, a full heap is a share of the node
 			l.jvm, l.facts.Heap = jvm{unlimitedHeap: l.facts.Heap}, nil
@@ -71,9 +70,7 @@ func (s *search) size() {
 			f.LiveDataUnread = l.collects && l.filled == nil
 			f.FillsLimit = f.FillsLimit || f.Passed && float64(l.high) < l.held && l.earlierNeed == 0
 			f.Used, f.Files = s.memoryUsed(l.Container), s.filesBeyond(l, cmp.Or(l.filled, shownBy))
-			if soak := s.soaks.passed; soak != nil {
-				f.Soaked = soak.Step.Settings.Limit(l.Limit)
-			}
+			f.Stall = s.stallIn(l)
 		} else if f.Warm = s.warmUse(l.Container); l.warm {
 			f.Need.Amount, _ = usageOf(s.firstPass, l.Container)
 		}
@@ -125,6 +122,9 @@ func (s *search) memoryUsed(container string) (used policy.Figure) {
 	soaked := false
 	for i := range s.trials {
 		t := &s.trials[i]
+		if t.Step.Purpose == trial.Stalled {
+			continue
+		}
 		if memory := workingSetOf(t, container); memory > 0 && t.Verdict.Judgement == trial.Pass && !s.hadFullHeap(t, container) && (t.Step.Soak() || !soaked) {
 			used, soaked = figureOf(t, memory), t.Step.Soak()
 		}

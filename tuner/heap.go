@@ -103,7 +103,7 @@ func (s *search) collectedHeaps(step trial.Step) (containers []string) {
 // fullHeaps are the containers whose JVM, if they have one, fills its heap at the start of step: a heap fills sooner or later. Only a soak
 // that reads the live data may have one: otherwise a full heap would hide what grows in it.
 func (s *search) fullHeaps(step trial.Step) (containers []string) {
-	confirms := slices.Contains([]trial.Purpose{trial.Validate, trial.Shape, trial.Quota, trial.Burst}, step.Purpose)
+	confirms := onTop(step) && step.Purpose != trial.Scaling
 	for _, l := range s.limits {
 		if l.fills && confirms || l.collects && (l.isTriedBy(step) || slices.Contains(s.collectedHeaps(step), l.Container)) {
 			containers = append(containers, l.Container)
@@ -195,6 +195,19 @@ func mostInSeconds(t *trial.Trial, container string, within float64, figure func
 func (l *limit) hidesGrowth(soak *trial.Trial) bool {
 	value := soak.Step.Settings.Limit(l.Limit)
 	return l.facts.Heap != nil && l.facts.Heap.Share > 0 && !l.collects && !l.hadAmple && value < l.Max && heldOf(soak, l.Container) > nearlyFull*l.facts.Ceiling(value)
+}
+
+// followSmallerHeap takes the usage in a probe that passed as the need, if a known heap has taken far less memory than
+// under a generous limit. Node.js may take a quarter, and stepping down to that would take many trials.
+func (l *limit) followSmallerHeap(t *trial.Trial) {
+	held := heldOf(t, l.Container)
+	used := max(workingSetOf(t, l.Container), held)
+	isFarBelow := used > 0 && used*policy.ClearlyMore < float64(l.high)
+	if l.facts.Heap != nil && l.passed == t && l.failed == nil && isFarBelow {
+		l.high = max(l.roundUp(used), l.Min)
+		l.held = held
+		l.measured = true
+	}
 }
 
 // question says what a short trial of this limit is to show.

@@ -84,6 +84,7 @@ func (s *search) belowProduction() (trial.Step, bool) {
 // end stops the search with the safest values known. It lowers no memory without a soak that shows it.
 func (s *search) end(outcome trial.Outcome, why string) trial.Step {
 	r := &trial.Result{Outcome: outcome, Why: why}
+	s.withoutPendingStalls()
 	if grows := s.soaks.growing || s.soaks.filling != nil; grows || !s.soaks.shown {
 		s.keepMemory("no soak has shown where the memory settles", func(today trial.ContainerSettings) bool {
 			return grows || today.MemoryLimit > 0 || today.MemoryRequest > 0
@@ -124,9 +125,6 @@ func (s *search) addValues(r *trial.Result) {
 	for i := range s.limits {
 		e := s.evidence(&s.limits[i], r.Settings)
 		r.Evidence = append(r.Evidence, e)
-		if warning := tooLowForStall(e); warning != "" {
-			r.Warnings = lists.AppendNew(r.Warnings, warning)
-		}
 		if warning := s.testedAtAnother(&s.limits[i], e); warning != "" {
 			r.Warnings = lists.AppendNew(r.Warnings, warning)
 		}
@@ -189,7 +187,7 @@ func (s *search) evidence(l *limit, printed trial.Settings) trial.Evidence {
 	e := trial.Evidence{Limit: l.Limit, Recommended: v.Limit.Amount, Request: printed.Request(l.Limit), Floors: v.Limit.Floors, RequestFloors: v.Request.Floors,
 		LimitReason: v.Limit.Why(), Files: int64(l.facts.Files)}
 	e.RequestReason = l.Resource.Text(e.Request) + ": " + v.Request.Why()
-	e.Safe = s.safeLimit(l)
+	s.addSafeLimit(l, &e)
 	switch {
 	case l.warm:
 		e.Warm = l.facts.Warm
@@ -215,6 +213,7 @@ func (s *search) evidence(l *limit, printed trial.Settings) trial.Evidence {
 	for i := range s.trials {
 		t := &s.trials[i]
 		confirms := t.Step.Soak() || t.Step.Purpose == trial.Shape || t.Step.Purpose == trial.Quota || t.Step.Purpose == trial.Burst
+		confirms = confirms || (t.Step.Purpose == trial.Stalled && l.Resource == trial.Memory)
 		if t == s.firstPass || t.Step.Change != nil && t.Step.Change.Limit == l.Limit || confirms {
 			e.Trials = append(e.Trials, t.Number)
 		}

@@ -43,6 +43,8 @@ type search struct {
 	limits        []limit // in the order of the goal; empty before firstPass
 	soaks         soaks
 	proofs        proofs
+	// stalls are the trials with a stall that passed or failed, or showed that none can be made.
+	stalls []*trial.Trial
 	// budget is as the user gave it; an application's workload has a part of it in goal. probesSpent: the rest is for confirming.
 	budget      scenarios.Tuning
 	probesSpent bool
@@ -55,6 +57,8 @@ func newSearch(goal trial.Goal, trials []trial.Trial) *search {
 	for i := range trials {
 		t := &trials[i]
 		switch {
+		case t.Step.Purpose == trial.Stalled && (t.Verdict.Judgement != trial.Inconclusive || t.Verdict.NoStall):
+			s.stalls = append(s.stalls, t)
 		case t.Verdict.Judgement == trial.Inconclusive, s.onlySetsStandard(t):
 		case s.firstPass != nil && t.Step.MeasuresStandard():
 		case t.Step.Purpose == "repeat", t.Step.Purpose == trial.Room && !t.Step.Whole: // short trials of earlier versions
@@ -130,6 +134,7 @@ func (s *search) readProbe(t *trial.Trial) {
 		s.readFullHeapProbe(l, t)
 	default:
 		l.record(t)
+		l.followSmallerHeap(t)
 	}
 }
 

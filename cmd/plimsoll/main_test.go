@@ -199,7 +199,7 @@ func TestTuneSimulated(t *testing.T) {
 }
 
 // A search that begins at an earlier result takes a soak and one trial for each limit if nothing changed.
-// The memory limit gets none here, because a stall sets it.
+// That of the memory limit is a stall.
 func TestTuneFromEarlier(t *testing.T) {
 	dir := t.TempDir()
 	tune := func(report string, more ...string) ran {
@@ -210,7 +210,7 @@ func TestTuneFromEarlier(t *testing.T) {
 	}
 	earlier := filepath.Join(dir, "first", "latest", "report.json")
 	second := tune("second", "--from", earlier)
-	if second.Code != 0 || !strings.Contains(second.Out, "4 trials") {
+	if second.Code != 0 || !strings.Contains(second.Out, "5 trials") {
 		t.Errorf("exit code %d\n%s%s", second.Code, second.Out, second.Err)
 	}
 	if bad := tune("third", "--from", "testdata/simulated.yaml"); bad.Code != 2 {

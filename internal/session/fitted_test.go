@@ -33,7 +33,7 @@ func (e edited) RunTrial(ctx context.Context, step trial.Step) (trial.Observatio
 
 func plannedOf(trials []trial.Trial, scenario string) (seconds []int) {
 	for _, t := range trials {
-		if t.Step.Scenario == scenario {
+		if t.Step.Scenario == scenario && t.Step.Purpose != trial.Stalled {
 			seconds = append(seconds, int(t.Observation.Planned/time.Second))
 		}
 	}

@@ -30,7 +30,7 @@ func (r *run) RunTrial(ctx context.Context, step trial.Step) (trial.Observation,
 		}
 	}
 	o.Live = r.liveFacts()
-	if err == nil && ctx.Err() == nil {
+	if err == nil && ctx.Err() == nil && step.Purpose != trial.Stalled {
 		r.compareCopyWithLive(ctx, &o)
 	}
 	return o, err
@@ -41,7 +41,8 @@ func (r *run) RunTrial(ctx context.Context, step trial.Step) (trial.Observation,
 func (r *run) runWithWorkingRoutes(ctx context.Context, step trial.Step) (trial.Observation, error) {
 	for {
 		o, err := r.bed.Runner.RunTrial(ctx, step)
-		if err != nil || ctx.Err() != nil || r.Learned == nil || r.Learned.Fitted {
+		fitsRoutes := r.Learned != nil && !r.Learned.Fitted && step.Purpose != trial.Stalled
+		if err != nil || ctx.Err() != nil || !fitsRoutes {
 			return o, err
 		}
 		shown := learn.Trial{Observation: o, Copy: r.describeCopy(o), Lack: r.lackIn(o, true)}

@@ -44,6 +44,14 @@ type HeapChanger interface {
 	ChangeHeaps(runtimes.HeapChanges) error
 }
 
+// Staller is a Workload whose dependencies can be made to hang, in a trial with the purpose trial.Stalled.
+type Staller interface {
+	// BeginStall makes them hang soon, for the time that the trial has planned.
+	BeginStall(ctx context.Context) error
+	// StallSoFar returns what is known of that stall. Its times count from loadBegan.
+	StallSoFar(loadBegan time.Time) trial.StallRun
+}
+
 type Instance struct {
 	observer.Target
 	// Address is host:port.

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"net/netip"
+	"slices"
 
 	"github.com/vishvananda/netlink/nl"
 	"golang.org/x/sys/unix"
@@ -13,6 +14,7 @@ import (
 const (
 	established = 1
 	synSent     = 2
+	timeWait    = 6
 	listen      = 10
 )
 
@@ -24,13 +26,27 @@ const (
 )
 
 // Opened are the TCP connections that were opened in this network namespace, not accepted.
-func Opened() ([]Connection, error) {
+func Opened() ([]Connection, error) { return outgoingIn(1<<established | 1<<synSent) }
+
+// Lingering returns the peers of the connections that this network namespace has opened, and closed within the last
+// minute. Such a connection may have been too short for Opened. It is missing here if the peer closed it first.
+func Lingering() (peers []netip.AddrPort, err error) {
+	all, err := outgoingIn(1 << timeWait)
+	for _, c := range all {
+		peers = append(peers, c.To)
+	}
+	slices.SortFunc(peers, netip.AddrPort.Compare)
+	return slices.Compact(peers), err
+}
+
+// outgoingIn returns the outgoing connections whose state has its bit set in states.
+func outgoingIn(states uint32) ([]Connection, error) {
 	var all []entry
 	var errs []error
 	for _, family := range []byte{unix.AF_INET, unix.AF_INET6} {
 		request := make([]byte, requestSize)
 		request[0], request[1], request[2] = family, unix.IPPROTO_TCP, 1<<(infoType-1)
-		binary.NativeEndian.PutUint32(request[4:], 1<<established|1<<synSent|1<<listen)
+		binary.NativeEndian.PutUint32(request[4:], states|1<<listen)
 		dump := nl.NewNetlinkRequest(unix.SOCK_DIAG_BY_FAMILY, unix.NLM_F_DUMP)
 		dump.AddRawData(request)
 		errs = append(errs, dump.ExecuteIter(unix.NETLINK_SOCK_DIAG, unix.SOCK_DIAG_BY_FAMILY, func(message []byte) bool {

@@ -12,3 +12,6 @@ func Opened() ([]Connection, error) { return nil, errors.ErrUnsupported }
 
 // Closed returns an error too.
 func Closed() ([]netip.Addr, error) { return nil, errors.ErrUnsupported }
+
+// Lingering returns an error too.
+func Lingering() ([]netip.AddrPort, error) { return nil, errors.ErrUnsupported }

@@ -37,7 +37,7 @@ func TestTuneChangesOneLimitPerTrial(t *testing.T) {
 	}
 }
 
-// By default only the request falls. No trial has to fail for that, and a pile-up gives the lowest safe limit.
+// By default only the request falls. No trial has to fail for that.
 func TestALimitAboveItsRequestStays(t *testing.T) {
 	tier.Integration(t)
 	f := newFolder(t, "two-containers.yaml")
@@ -52,7 +52,6 @@ func TestALimitAboveItsRequestStays(t *testing.T) {
 	}
 	r := f.report(t, "reports")
 	expect.KeptLimit(t, r.Result, 256*scenarios.MiB, 512*scenarios.MiB)
-	expect.MeasuredStall(t, r.Result, printed)
 	for _, tried := range r.Trials {
 		if p := tried.Step.Purpose; p == trial.Probe || p == trial.Burst || len(tried.Observation.Kills) > 0 {
 			t.Errorf("trial %d is a %s, with the kills %+v", tried.Number, p, tried.Observation.Kills)

@@ -3,6 +3,7 @@ package agent
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"reflect"
 	"slices"
@@ -23,6 +24,10 @@ type Sidecars struct {
 	Namespace string
 	Image     string // with this version of plimsoll
 	Template  PodTemplate
+	// LookUp are host names that the first sidecar resolves.
+	LookUp []string
+	// Relay is what the first sidecar does in a trial with a stall. It has no routes in other trials.
+	Relay sidecar.Relay
 }
 
 // SidecarSet is what a Pod gets.
@@ -35,6 +40,9 @@ type SidecarSet struct {
 }
 
 func sidecarNeeds() corev1.ResourceRequirements { return needs("20m", "100m", "32Mi", "64Mi") }
+
+// relayNeeds are those of a sidecar through which the traffic to the dependencies goes.
+func relayNeeds() corev1.ResourceRequirements { return needs("20m", "250m", "32Mi", "64Mi") }
 
 // ReaderLimits are those of the Pod that sidecars make needless.
 func ReaderLimits() corev1.ResourceList { return readerNeeds().Limits }
@@ -67,7 +75,23 @@ func (s Sidecars) For(ctx context.Context, spec corev1.PodSpec, names []string, 
 		}
 		set.Containers[at].Args, set.Of[name] = append(set.Containers[at].Args, name), set.Containers[at].Name
 	}
+	if len(set.Containers) > 0 {
+		s.addTasks(&set.Containers[0], ranges)
+	}
 	return set, nil
+}
+
+// addTasks gives the sidecar that reads the connections its relay, or else the names to look up.
+func (s Sidecars) addTasks(c *corev1.Container, ranges []corev1.LimitRangeItem) {
+	if len(s.Relay.Routes) == 0 {
+		for _, name := range s.LookUp {
+			c.Args = append(c.Args, "--look-up="+name)
+		}
+		return
+	}
+	relay, _ := json.Marshal(s.Relay) // it has only numbers, addresses and a path
+	c.Args = append(c.Args, "--relay="+string(relay))
+	c.Resources = fit(relayNeeds(), ranges)
 }
 
 // mayRead is the least with which the kernel lets a process look at the files of c: the same user, group and profiles, and no fewer
@@ -91,10 +115,16 @@ func mayRead(pod *corev1.PodSecurityContext, c corev1.Container, user sidecar.Us
 }
 
 // MayFollow is false only if the cluster says that this user may not read logs.
-func (s Sidecars) MayFollow(ctx context.Context) bool {
+func (s Sidecars) MayFollow(ctx context.Context) bool { return s.may(ctx, "get", "log") }
+
+// MaySignal is false only if the cluster says that this user may not patch Pods. An annotation begins a stall.
+func (s Sidecars) MaySignal(ctx context.Context) bool { return s.may(ctx, "patch", "") }
+
+// may is false only if the cluster says that this user may not do this to Pods, or to their subresource.
+func (s Sidecars) may(ctx context.Context, verb, subresource string) bool {
 	review, err := s.Client.Typed.AuthorizationV1().SelfSubjectAccessReviews().Create(ctx, &authorizationv1.SelfSubjectAccessReview{
 		Spec: authorizationv1.SelfSubjectAccessReviewSpec{ResourceAttributes: &authorizationv1.ResourceAttributes{
-			Namespace: s.Namespace, Verb: "get", Resource: "pods", Subresource: "log"}}}, metav1.CreateOptions{})
+			Namespace: s.Namespace, Verb: verb, Resource: "pods", Subresource: subresource}}}, metav1.CreateOptions{})
 	return err != nil || review.Status.Allowed
 }
 

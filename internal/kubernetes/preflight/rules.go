@@ -84,6 +84,8 @@ func Rules(m Mode) []Rule {
 			{Group: "batch", Resources: []string{"jobs"}, Verbs: []string{"list", "delete"}, Gives: "the removal of that Job before its deadline", Optional: true, Seldom: true},
 			{Resources: []string{"services"}, Verbs: []string{"create"}, Gives: "a Service for the copy, without which a service mesh does not route to it", Optional: true, Seldom: true},
 			{Group: "policy", Resources: []string{"poddisruptionbudgets"}, Verbs: []string{"list"}, Gives: "the labels by which network policies select the copy's Pod", Optional: true},
+			{Resources: []string{"pods"}, Verbs: []string{"patch"},
+				Gives: "a stall of the copy's dependencies, which tests its memory limit", Optional: true, Seldom: true},
 			{Resources: []string{"pods/ephemeralcontainers"}, Verbs: []string{"patch"}, Gives: "the name of a slow dependency", Optional: true, Seldom: true},
 			{Resources: []string{"pods/log"}, Verbs: []string{"get"}, Gives: "the name of a slow dependency", Optional: true, Seldom: true},
 			{Group: "traefik.io", Resources: []string{"ingressroutes", "middlewares"}, Verbs: []string{"list"},

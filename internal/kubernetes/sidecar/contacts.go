@@ -4,7 +4,9 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
+	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/observer"
 )
 
@@ -18,6 +20,9 @@ func (g *log) addContacts(r row) {
 	}
 	for _, c := range r.Connections {
 		g.contacts[c.To] = true
+	}
+	for _, peer := range r.Lingering {
+		g.contacts[peer] = true
 	}
 	for _, address := range r.Closed {
 		g.contacts[netip.AddrPortFrom(address, 0)] = true
@@ -33,4 +38,36 @@ func (l *Logs) Contacts(t observer.Target) (all []netip.AddrPort, known bool) {
 	all = slices.SortedFunc(maps.Keys(contacts), netip.AddrPort.Compare)
 	slices.Reverse(all) // an address comes with its port first
 	return all, contacts != nil
+}
+
+// addHosts keeps each address that a name has had, for the life of the Pod.
+func (g *log) addHosts(r row) {
+	if r.Hosts == nil {
+		return
+	}
+	if g.hosts == nil {
+		g.hosts = Hosts{}
+	}
+	for name, addresses := range *r.Hosts {
+		g.hosts[name] = lists.AppendNew(g.hosts[name], addresses...)
+	}
+}
+
+// Hosts returns the addresses that t's Pod has got for the names that its sidecar looks up.
+func (l *Logs) Hosts(t observer.Target) Hosts {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return maps.Clone(l.logOf(t).hosts)
+}
+
+// Relay returns the newest state of the relay in t's Pod, and the start of its sidecar by this machine's clock. The
+// state is the zero value until a row has one.
+func (l *Logs) Relay(t observer.Target) (state RelayState, started time.Time) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	g := l.logOf(t)
+	if n := len(g.rows); n > 0 && g.rows[n-1].Relay != nil {
+		state = *g.rows[n-1].Relay
+	}
+	return state, g.began
 }

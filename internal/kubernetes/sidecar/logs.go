@@ -42,6 +42,7 @@ type log struct {
 	damage error
 	// contacts is nil until a row has shown them.
 	contacts map[netip.AddrPort]bool
+	hosts    Hosts
 }
 
 func (g *log) add(text []byte, arrived time.Time) {
@@ -55,6 +56,7 @@ func (g *log) add(text []byte, arrived time.Time) {
 	}
 	g.rows = append(g.rows, r)
 	g.addContacts(r)
+	g.addHosts(r)
 }
 
 // forget begins a trial. It keeps the newest row, which is the first sample of that trial.
@@ -102,6 +104,13 @@ func (l *Logs) follow(targets []observer.Target) {
 			})
 		})
 	}
+}
+
+// SetSidecars sets SidecarOf from the name of the sidecar of each container, also while logs are followed.
+func (l *Logs) SetSidecars(of map[string]string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.SidecarOf = func(container string) string { return of[container] }
 }
 
 // Close ends the reading.

@@ -25,6 +25,11 @@ type row struct {
 	Connections []connections.Connection `json:"connections"`
 	// Closed has the peers of connections that have ended; nil if they are not known.
 	Closed []netip.Addr `json:"closed"`
+	// Lingering has some of those with their ports. Like Hosts, it is only in some rows.
+	Lingering []netip.AddrPort `json:"lingering,omitempty"`
+	Hosts     *Hosts           `json:"hosts,omitempty"`
+	// Relay is nil unless the sidecar has one.
+	Relay *RelayState `json:"relay,omitempty"`
 }
 
 // reading is of one container. It has a sample or a problem.

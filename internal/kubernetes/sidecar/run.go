@@ -3,6 +3,7 @@ package sidecar
 import (
 	"context"
 	"encoding/json"
+	"sync/atomic"
 	"time"
 
 	"github.com/plimsoll/plimsoll/observer/connections"
@@ -11,31 +12,49 @@ import (
 // mostConnections of a row keep the log small.
 const mostConnections = 1000
 
-// Run emits a row about these containers every second, until ctx is done. With opened, the rows also have the connections that the Pod
-// has opened.
-func Run(ctx context.Context, containers []string, opened bool, emit func(row []byte) error) error {
-	return newPod("/proc", containers).run(ctx, opened, emit)
+// lingeringEvery is how many rows pass between two looks at the closed connections, of which there may be thousands.
+const lingeringEvery = 10
+
+// Options say what a sidecar does besides reading cgroups.
+type Options struct {
+	// Connections adds the connections that the Pod has opened to the rows.
+	Connections bool
+	// LookUp are host names whose addresses the rows get.
+	LookUp []string
+	// Relay has no routes unless the sidecar is to make a stall.
+	Relay Relay
+}
+
+// Run emits a row about these containers every second, until ctx is done.
+func Run(ctx context.Context, containers []string, options Options, emit func(row []byte) error) error {
+	return newPod("/proc", containers).run(ctx, options, emit)
 }
 
 // RunInEngine is Run in the namespaces of a single container, whose first process leads to its cgroup.
 func RunInEngine(ctx context.Context, container string, emit func(row []byte) error) error {
 	p := newPod("/proc", []string{container})
 	p.processes = func() map[string][]string { return map[string][]string{container: {"1"}} }
-	return p.run(ctx, true, emit)
+	return p.run(ctx, Options{Connections: true}, emit)
 }
 
-func (p *pod) run(ctx context.Context, opened bool, emit func(row []byte) error) error {
+func (p *pod) run(ctx context.Context, options Options, emit func(row []byte) error) error {
 	defer p.close()
 	began, tick := time.Now(), time.Tick(time.Second)
-	for {
-		r := row{Readings: p.read(began), Received: p.proc.received()}
-		if opened {
-			if all, err := connections.Opened(); err == nil {
-				r.Connections = append([]connections.Connection{}, all[:min(len(all), mostConnections)]...)
-			}
-			if all, err := connections.Closed(); err == nil {
-				r.Closed = all[:min(len(all), mostConnections)]
-			}
+	var running *relay
+	if len(options.Relay.Routes) > 0 {
+		running = options.Relay.start(ctx, began)
+	}
+	var hosts atomic.Pointer[Hosts]
+	go lookUp(ctx, options.LookUp, &hosts)
+	for n := 0; ; n++ {
+		r := row{Readings: p.read(began), Received: p.proc.received(), Hosts: hosts.Swap(nil)}
+		switch {
+		case running != nil: // a backlog has too many connections for a row
+			now := time.Since(began)
+			opened, _ := connections.Opened() // the first trial has shown that they can be read
+			r.Relay = new(running.report(now, opened))
+		case options.Connections:
+			r.addConnections(n%lingeringEvery == 0)
 		}
 		r.Written = time.Since(began)
 		text, err := json.Marshal(r)
@@ -50,5 +69,19 @@ func (p *pod) run(ctx context.Context, opened bool, emit func(row []byte) error)
 			return nil
 		case <-tick:
 		}
+	}
+}
+
+// addConnections adds what the kernel tells of the Pod's connections.
+func (r *row) addConnections(withLingering bool) {
+	if all, err := connections.Opened(); err == nil {
+		r.Connections = append([]connections.Connection{}, all[:min(len(all), mostConnections)]...)
+	}
+	if all, err := connections.Closed(); err == nil {
+		r.Closed = all[:min(len(all), mostConnections)]
+	}
+	if withLingering {
+		all, _ := connections.Lingering() // they only add to the others
+		r.Lingering = all[:min(len(all), mostConnections)]
 	}
 }

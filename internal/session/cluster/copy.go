@@ -12,6 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // copied is a copy of the workload. It serves nobody, and is deleted at the end.
@@ -93,6 +94,9 @@ func (s *copied) open(ctx context.Context, options kube.Options, c *counters.Cou
 	if err := s.awaitLive(ctx); err != nil {
 		return nil, err
 	}
+	if s.Trials.Search && trial.NewGoal(s.workload.File()).PileUpRequests() > 0 {
+		c.LookUp = s.workload.HostsToLookUp()
+	}
 	return s.workload.Kube, c.Join(ctx, s.workload, s.Trials.Search || s.Trials.Stretch) // capacity and envelope raise limits too
 }
 
@@ -123,7 +127,8 @@ func (s *copied) protect(t *takeover, tools instruments) {
 func (s *copied) trials(tools instruments) (trials, Abilities) {
 	t := &copyTrials{instruments: tools, copy: s.workload, inMesh: s.template.InMesh(),
 		peers: peerWatcher{agent: &agent.Peers{Client: s.client, Image: s.image(), Template: s.template}}}
-	tools.runner.Workload, tools.runner.Load = counted{s.workload, tools.counters}, t.throughService(tools.runner.Load)
+	tools.runner.Workload = stallable{counted{s.workload, tools.counters}, t}
+	tools.runner.Load = t.throughService(tools.runner.Load)
 	if s.file.Traffic.Queue != nil {
 		w := &watchedWorker{counted: counted{s.workload, tools.counters}, request: s.Request, liveBroker: s.workload.LiveBroker()}
 		tools.runner.Workload, t.alarms.onCopy = w, []runner.Alarm{w.awaitLiveBroker}

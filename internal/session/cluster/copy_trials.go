@@ -24,6 +24,8 @@ type copyTrials struct {
 	// unreached are the last trials in a row whose load did not reach the copy.
 	unreached []trial.Doubt
 	sayUnseen sync.Once
+	// dependencies is nil until the first trial of a search has had its load.
+	dependencies *dependencies
 }
 
 // mayBegin fails if the copy would get other load than ours, or somebody else gets ours.
@@ -37,6 +39,9 @@ func (t *copyTrials) mayBegin(ctx context.Context) error {
 func (t *copyTrials) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
 	if err := t.mayBegin(ctx); err != nil {
 		return trial.Observation{}, err
+	}
+	if step.Purpose == trial.Stalled {
+		return t.runStall(ctx, step)
 	}
 	o, err := t.counters.RunTrial(ctx, step, func(ctx context.Context, step trial.Step) (trial.Observation, error) {
 		watch := t.counters.Peers()
@@ -53,6 +58,10 @@ func (t *copyTrials) RunTrial(ctx context.Context, step trial.Step) (trial.Obser
 		t.checkReached(&o)
 		t.lookForOwnCalls(ctx)
 		t.peers.add(t.runner.Goal, step, o)
+	}
+	if hadLoad := err == nil && o.Load != nil; hadLoad && step.Purpose == trial.Begin && ctx.Err() == nil {
+		t.dependencies = t.findDependencies(ctx)
+		o.Dependencies = &t.dependencies.Dependencies
 	}
 	return o, err
 }

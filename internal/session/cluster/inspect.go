@@ -38,6 +38,9 @@ func (c connection) inspect(ctx context.Context, file scenarios.File) (inspectio
 	if err == nil {
 		err = i.setGoal(ctx)
 	}
+	if err == nil && i.Trials.Search && i.goal.PileUpRequests() > 0 {
+		i.goal.MakesStalls = i.counters.CanStall(ctx)
+	}
 	return i, err
 }
 

@@ -48,7 +48,7 @@ func (i inspection) agree(ctx context.Context, text *planLines) error {
 	if i.Trials.Search {
 		text.repeats(i.workload.File())
 		if !i.Live {
-			text.pileUp(i.workload.File())
+			text.pileUp(i.workload.File(), i.goal.MakesStalls)
 		}
 	}
 	if i.Trials.BesideBranch || (i.Trials.BesideDeployed && i.workload.IsDeployed()) {
@@ -183,20 +183,28 @@ func (b *planLines) repeats(file scenarios.File) {
 	}
 }
 
-// pileUp names the requests that a search sends at once.
-func (b *planLines) pileUp(file scenarios.File) {
-	if text := PileUpText(file); text != "" {
-		b.line("pile-up", "%s", text)
+// pileUp says how a search makes requests pile up.
+func (b *planLines) pileUp(file scenarios.File, makesStalls bool) {
+	if word, text := PileUpText(file, makesStalls); text != "" {
+		b.line(word, "%s", text)
 	}
 }
 
-// PileUpText is for the plan of a search on a copy. It is empty if the search sends no pile-up.
-func PileUpText(file scenarios.File) string {
-	most := trial.NewGoal(file).PileUpRequests()
-	if hits, _ := runner.PileUpHits(file.Traffic); most == 0 || len(hits) == 0 {
-		return ""
+// PileUpText returns the line about a stall for the plan of a search on a copy, or else the line about a pile-up. The
+// text is empty if the search has neither.
+func PileUpText(file scenarios.File, makesStalls bool) (word, text string) {
+	goal := trial.NewGoal(file)
+	goal.MakesStalls = makesStalls
+	most := goal.PileUpRequests()
+	if length := goal.StallLength(); length > 0 {
+		return "stalls", fmt.Sprintf("the copy's dependencies for %s, once or a few times; only the copy notices. "+
+			"Each then gets up to %d connections, or as many as before; --stall 0s turns that off",
+			units.Time(length), most)
 	}
-	return fmt.Sprintf("once, up to %d HTTP reads at the same time for some seconds, "+
+	if hits, _ := runner.PileUpHits(file.Traffic); most == 0 || len(hits) == 0 {
+		return "", ""
+	}
+	return "pile-up", fmt.Sprintf("once, up to %d HTTP reads at the same time for some seconds, "+
 		"to measure the memory that a waiting request takes; --pile-up=false turns that off", most)
 }
 
@@ -332,7 +340,7 @@ func EnginePlan(host string, rows [][3]string, file scenarios.File, search bool,
 	b.assumed(file)
 	if search {
 		b.repeats(file)
-		b.pileUp(file)
+		b.pileUp(file, false)
 	}
 	b.line("expects", "%s", sloText(file.SLOs))
 	b.line("shares", "whatever these containers call outside. What the requests do there is real")

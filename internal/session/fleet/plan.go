@@ -126,15 +126,15 @@ func (r *batch) hostAndOrigin(m member) (lines []string) {
 	return lines
 }
 
-// pileUp is the line of the plan for a workload with a file of its own, if it gets a pile-up.
+// pileUp is the line of the plan for a workload with a file of its own, if it gets a stall or a pile-up.
 func (r *batch) pileUp(m member) []string {
 	file := m.file
 	file.Tuning = r.each.Choices.Over(file.Tuning)
-	text := cluster.PileUpText(file)
+	word, text := cluster.PileUpText(file, file.Workload.Kind == scenarios.Kubernetes)
 	if r.command != runlog.Tune || r.each.Cluster.Live || text == "" {
 		return nil
 	}
-	return []string{cluster.PlanLine("pile-up", text)}
+	return []string{cluster.PlanLine(word, text)}
 }
 
 // mostRuns is how often a Job may do its work.

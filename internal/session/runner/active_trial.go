@@ -53,6 +53,8 @@ type activeTrial struct {
 	goesOn          string
 	looked          time.Duration
 	enough, settled bool
+	// stall is nil until a stall was asked to begin.
+	stall *trial.StallRun
 }
 
 // load ends with the scenario or ctx, or when the trial is lost.
@@ -68,7 +70,7 @@ func (t *activeTrial) load(ctx context.Context) error {
 	slos := t.Goal.SLOs[t.step.Scenario]
 	judgesHits := slices.ContainsFunc(slos, func(s scenarios.SLO) bool { return s.Metric.OfHits() })
 	t.loadBegan = time.Now() // until the load gives the exact time
-	result, err := t.Load(ctx, loadgen.Plan{
+	plan := loadgen.Plan{
 		Traffic:     t.File.Traffic,
 		Scenario:    t.step.Longest(t.scenario),
 		Addresses:   addresses(t.Workload.Instances()),
@@ -81,12 +83,16 @@ func (t *activeTrial) load(ctx context.Context) error {
 		OnSecond: func(s loadgen.Second) {
 			t.second(s)
 			if t.stopped == "" && !t.enough {
-				if t.stopped = t.whyLost(); t.stopped != "" || t.hasLasted(s.At) {
+				if t.stopped = t.whyLost(); t.stopped != "" || t.hasLasted(ctx, s.At) {
 					end()
 				}
 			}
 		},
-	})
+	}
+	if t.step.Purpose == trial.Stalled {
+		t.letRequestsWait(&plan)
+	}
+	result, err := t.Load(ctx, plan)
 	if err != nil {
 		return err
 	}
@@ -104,7 +110,10 @@ func (t *activeTrial) load(ctx context.Context) error {
 }
 
 // hasLasted is true once a trial that may go on has had its planned time, and need not.
-func (t *activeTrial) hasLasted(at time.Duration) bool {
+func (t *activeTrial) hasLasted(ctx context.Context, at time.Duration) bool {
+	if t.step.Purpose == trial.Stalled {
+		return t.followStall(ctx, at)
+	}
 	if t.EndsAt != nil {
 		t.enough = t.EndsAt(at)
 		return t.enough
@@ -135,7 +144,9 @@ func (t *activeTrial) finish() time.Duration {
 
 // planned is the length of the scenario, or how long the load has gone on past it.
 func (t *activeTrial) planned() time.Duration {
-	if n := len(t.seconds); n > 0 && t.step.Settle != nil {
+	if n := len(t.seconds); n > 0 && t.stall != nil {
+		return t.seconds[n-1].At
+	} else if n > 0 && t.step.Settle != nil {
 		return max(t.scenario.Duration(), t.seconds[n-1].At)
 	}
 	return t.scenario.Duration()
@@ -172,6 +183,9 @@ func (t *activeTrial) second(s loadgen.Second) {
 	p := Progress{Step: t.step, Phase: Loading, Planned: t.scenario.Duration(), Second: &row, Containers: t.limits(instances), GoesOn: t.goesOn}
 	if t.looked > 0 {
 		p.Planned = t.step.Longest(t.scenario).Duration()
+	}
+	if t.step.Purpose == trial.Stalled && s.At <= t.scenario.Stages[0].For { // most need none of the time to recover
+		p.Planned = t.scenario.Stages[0].For
 	}
 	t.tell(p)
 }
@@ -269,7 +283,7 @@ func (t *activeTrial) filled(series []observer.Series) []trial.Second {
 func (t *activeTrial) base() trial.Observation {
 	o := trial.Observation{
 		Start: t.applied, Planned: t.planned(), Warmup: t.scenario.Warmup,
-		Applying: t.applying, Fresh: t.fresh, Peers: t.peers, Seconds: t.seconds, Stopped: t.stopped,
+		Applying: t.applying, Fresh: t.fresh, Peers: t.peers, Seconds: t.seconds, Stopped: t.stopped, Stall: t.stall,
 	}
 	if t.fresh && t.ready {
 		o.Startup = &t.startup

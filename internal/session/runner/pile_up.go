@@ -47,7 +47,7 @@ func (t *activeTrial) observationWithPileUp(ctx context.Context) (trial.Observat
 	watch := t.watch
 	t.watch = unstopped{watch}
 	o := t.observation(ctx)
-	if trial.Judge(t.Goal, t.step, o).Judgement != trial.Pass {
+	if o.TalksToNobody() || trial.Judge(t.Goal, t.step, o).Judgement != trial.Pass {
 		return o, nil
 	}
 
@@ -67,12 +67,10 @@ func (t *activeTrial) observationWithPileUp(ctx context.Context) (trial.Observat
 	series := watch.Stop(ctx)
 	o.PileUp = &trial.PileUp{Took: time.Since(began)}
 	if kills := observer.Classify(ends(t.Workload.Exits()), series, t.fresh, o.Start); len(kills) > 0 {
-		o.PileUp.Lines = killedLines(kills)
 		o.PileUp.Unmeasured = fmt.Sprintf("it was killed with up to %d requests at once", t.step.PileUp)
 	} else if o.PileUp.Unmeasured = whyUnanswered(sent, t.step.PileUp); o.PileUp.Unmeasured == "" {
 		o.PileUp.Share = 1 - (1-sent.PileUp.Share)*weightOf(hits)/weightOf(t.File.Traffic.Hits)
-		o.PileUp.Lines = linesOf(series, sent, o.Start)
-		o.PileUp.InTurns = sent.PileUp.Steps[len(sent.PileUp.Steps)-1].InTurns
+		o.PileUp.Lines = linesOf(series, sent)
 	}
 	return o, nil
 }
@@ -93,9 +91,6 @@ func whyUnanswered(sent loadgen.Result, most int) string {
 	for _, step := range sent.PileUp.Steps {
 		if 4*step.Answered < 3*step.Sent {
 			return fmt.Sprintf("%d of %d requests failed, with %d at once", step.Sent-step.Answered, step.Sent, step.AtOnce)
-		}
-		if step.Queued && !step.InTurns {
-			return "the requests were not in the server together, and no fixed pool of workers explains that"
 		}
 	}
 	if steps := sent.PileUp.Steps; len(steps) == 0 || steps[len(steps)-1].AtOnce < most {

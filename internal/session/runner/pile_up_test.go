@@ -103,32 +103,19 @@ func TestAPileUpThatShowsNothingSaysWhy(t *testing.T) {
 				p.killed = time.Now().Add(shape.Duration() + 6*time.Second) // in the middle of the pile-up
 			}
 			o := p.run(t, c.change)
-			killed := len(o.PileUp.Lines) == 1 && o.PileUp.Lines[0].OOMKilled
-			if o.PileUp.Unmeasured != want || killed != c.killed || len(o.Kills)+len(o.Invalid) > 0 {
+			if o.PileUp.Unmeasured != want || len(o.PileUp.Lines) > 0 || len(o.Kills)+len(o.Invalid) > 0 {
 				t.Errorf("%s: %+v, kills %v, doubts %v", want, o.PileUp, o.Kills, o.Invalid)
 			}
 		})
 	}
 }
 
-func TestAServerThatWasKeptBusy(t *testing.T) {
-	cases := []struct{ queued, inTurns, measured bool }{{false, false, true}, {true, true, true}, {true, false, false}}
-	for _, c := range cases {
-		synctest.Test(t, func(t *testing.T) {
-			step := loadgen.PileUpStep{AtOnce: 16, Sent: 16, Answered: 16, KeptBusy: true}
-			step.Queued = c.queued
-			step.InTurns = c.inTurns
-			got := (&piling{keptBusy: &step}).run(t, func(*Runner) {}).PileUp
-			if got.InTurns != c.inTurns || (got.Unmeasured == "") != c.measured {
-				t.Fatalf("%+v: %+v", c, got)
-			}
-			if !c.measured {
-				return
-			}
-			line := got.Lines[0]
-			if fmt.Sprint(line.Points[3:], line.Busy, line.Spare) != "[{16 84Mi}] 20Mi 2Mi" {
-				t.Errorf("%+v", line)
-			}
-		})
-	}
+func TestWhatAServerAddsWhileItIsKeptBusyCounts(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		step := loadgen.PileUpStep{AtOnce: 16, Sent: 16, Answered: 16, KeptBusy: true}
+		got := (&piling{keptBusy: &step}).run(t, func(*Runner) {}).PileUp
+		if fmt.Sprint(got.Lines[0].Points[3:]) != "[{16 84Mi}]" {
+			t.Errorf("%+v", got)
+		}
+	})
 }

@@ -71,7 +71,7 @@ func (t *activeTrial) sendRare(ctx context.Context) error {
 	traffic := t.File.Traffic
 	traffic.Hits, _ = RareHits(t.File)
 	if !t.SendsRare || len(traffic.Hits) == 0 || t.result == nil || t.stopped != "" || ctx.Err() != nil ||
-		t.step.Purpose == trial.Burst || t.step.Purpose == trial.Scaling {
+		slices.Contains([]trial.Purpose{trial.Burst, trial.Stalled, trial.Scaling}, t.step.Purpose) {
 		return nil
 	}
 	if !sleep.For(ctx, time.Second) { // the window's last sample may be taken just after its end

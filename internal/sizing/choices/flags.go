@@ -34,15 +34,15 @@ func All() []Flag {
 		set: setMemoryLimit,
 	}, {
 		Name: "stall", Type: "duration",
-		Usage: "how long a dependency may hang before the lowest safe memory limit is full; 0s leaves no room" +
+		Usage: "how long the copy's dependencies hang to test its memory limit; 0s leaves no room for a stall" +
 			fromFile + ", or 30s)",
 		get:       func(t scenarios.Tuning) string { return t.PileUp.Stall.String() },
 		set:       setStall,
 		mayChange: func(t scenarios.Tuning, _ string) bool { return hasNoPileUp(t) && t.MemoryLimit != "" },
 	}, {
 		Name: "pile-up", Type: "bool", Default: "true",
-		Usage: "send up to 16 HTTP reads at once, to measure the memory needed while a dependency hangs; " +
-			"false sends none",
+		Usage: "let requests pile up in the copy, to test its memory limit; " +
+			"false makes no stall, and leaves a wide margin for one",
 		get:       func(t scenarios.Tuning) string { return strconv.FormatBool(t.PileUp.Requests > 0) },
 		set:       setPileUp,
 		mayChange: func(t scenarios.Tuning, value string) bool { return hasNoPileUp(t) || value == "false" },

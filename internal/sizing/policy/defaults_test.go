@@ -123,6 +123,7 @@ func (e example) defaultGoal(t *testing.T) trial.Goal {
 	file.Workload.Containers[0].Resources = e.today
 	goal := trial.NewGoal(file)
 	goal.FillsHeaps = true
+	goal.MakesStalls = true
 	return goal
 }
 

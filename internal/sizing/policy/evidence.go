@@ -47,10 +47,8 @@ type Evidence struct {
 	LiveDataUnread bool
 	// FillsLimit is true if the container takes more memory under a higher limit, so a lower limit saves money.
 	FillsLimit bool
-	// PileUp is nil if the memory limit does not have to cover a stall.
-	PileUp *PileUp
-	// Soaked is the limit at which the last soak has passed.
-	Soaked int64
+	// Stall is nil if the memory limit does not have to cover a stall.
+	Stall *Stall
 
 	// Warm is the CPU usage at the end of the longest soak. It is nil if that usage is not known.
 	Warm *trial.WarmUse

@@ -64,8 +64,7 @@ func reasons() []reason {
 		{of: requests | memoryLimit, why: draft.testIsLighterThanProduction},
 		{of: memoryLimit, why: draft.historyShowsNoMemory},
 
-		// A stall or a leak may need the limit.
-		{of: memoryLimit, why: draft.whyStallKeepsLimit},
+		// A leak may need the limit.
 		{of: memoryLimit, why: draft.callerKeepsLimit, amount: draft.limitInManifest},
 	}
 }

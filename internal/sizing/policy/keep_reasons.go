@@ -9,8 +9,8 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// This file has the rows of the table in keep.go, in the same order. The row for a stall is in pile_up.go. The function
-// of a row returns the sentence for the user if its reason holds, and "" if the reason does not hold.
+// This file has the rows of the table in keep.go, in the same order. The function of a row returns the sentence for the
+// user if its reason holds, and "" if the reason does not hold.
 
 const (
 	notLowered    = "not lowered: "

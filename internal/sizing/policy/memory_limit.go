@@ -9,7 +9,7 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// This file is the first step for the memory limit. memory_production.go, heap.go and pile_up.go have more needs.
+// This file is the first step for the memory limit. memory_production.go, heap.go and stall.go have more needs.
 
 // No test has measured what a stall needs, so a limit that falls without a test keeps wide margins.
 const (

@@ -321,7 +321,7 @@ func TestNoRequestIsBelowWhatTheOwnersAskFor(t *testing.T) {
 		g.Before[0].MemoryRequest, g.Before[0].MemoryLimit = request, 2048*mi
 		g.Minimums = []trial.Minimum{{Limit: memory.Limit, Amount: 700 * mi, Why: "an annotation"}}
 		got := Size(g, f)
-		if got.Request.Amount != 700*mi || got.Limit.Why() != "an annotation" || LeastSafe(g, f, 0).Least > 121*mi {
+		if got.Request.Amount != 700*mi || got.Limit.Why() != "an annotation" || LeastSafe(g, f).Least > 121*mi {
 			t.Errorf("from %v: %+v", request, got)
 		}
 	}

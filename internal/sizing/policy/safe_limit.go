@@ -1,28 +1,24 @@
 package policy
 
 import (
-	"sort"
-	"time"
-
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// LeastSafe returns the lowest memory limit that is safe for the container, even if a higher limit is recommended. If
-// stalls have to be covered, the result also says for how long a dependency may stop answering before waiting requests
-// fill the recommended limit. recommended is 0 if the container gets no limit.
-func LeastSafe(g trial.Goal, e Evidence, recommended int64) *trial.SafeLimit {
+// LeastSafe returns the lowest memory limit that is safe for the container, even if a higher limit is recommended. The
+// caller adds what the trials with a stall have shown.
+func LeastSafe(g trial.Goal, e Evidence) *trial.SafeLimit {
+	g.Tuning.MemoryLimit = scenarios.LowestLimit
 	c := newContainer(g, e).withoutOwner()
 	needed, testAlone := c.neededLimit()
 	safe := &trial.SafeLimit{Least: scenarios.Bytes(needed.Amount), Why: needed.Why(), TestAlone: testAlone}
-	if c.PileUp == nil {
+	if c.Stall == nil {
 		return safe
 	}
-	if forStall := c.limitForStall(); forStall > needed.Amount {
-		safe.Least = scenarios.Bytes(forStall)
-		safe.Why = c.pileUpText()
+	if forStall := c.limitForStall(); forStall.Amount > needed.Amount {
+		safe.Least = scenarios.Bytes(forStall.Amount)
+		safe.Why = forStall.Why
 	}
-	safe.Stall = c.describeStall(recommended)
 	return safe
 }
 
@@ -41,7 +37,7 @@ func (c container) neededLimit() (limit Value, testAlone bool) {
 	c.Production.LimitGap = ""
 	c.Production.HPAAim = Reading{}
 	c.Soak = SoakUse{}
-	c.PileUp = nil
+	c.Stall = nil
 	c.Earlier = 0
 	c.WhyKept = ""
 	c.goal.Tuning.MemoryLimit = scenarios.LowestLimit
@@ -63,36 +59,4 @@ func (p *Production) forget(unwanted Reading) {
 			*r = Reading{}
 		}
 	}
-}
-
-// describeStall returns the report's figures about a dependency that stops answering: how many requests would wait, how
-// much memory they would take, and for how long the given memory limit would last. A limit of 0 means no limit.
-func (c container) describeStall(limit int64) *trial.Stall {
-	p := c.PileUp
-	asked := c.goal.Tuning.PileUp
-	stall := &trial.Stall{Length: asked.Stall, Rate: p.Rate, InFlight: c.requestsInStall()}
-	stall.Unmeasured = c.whyUnmeasured()
-	if stall.Unmeasured != "" {
-		c.PileUp = nil
-		withoutStall := c.memoryLimit().Amount
-		wouldBeLower := withoutStall > 0 && (limit == 0 || withoutStall < limit)
-		stall.KeepsLimit = wouldBeLower && limit == c.todaysLimit()
-		stall.Killed = p.KilledAt > 0
-		return stall
-	}
-	stall.Line = p.Line.Points
-	stall.Computed = stall.Line[0].Memory + scenarios.Bytes(c.addedOnLine(stall.InFlight))
-	_, stall.LevelsOff = c.slopeOfLine()
-	stall.Fits = asked.MaxInFlight
-	if limit > 0 {
-		stall.Fits = sort.Search(asked.MaxInFlight, func(n int) bool { return c.limitForRequests(n+1) > limit })
-	}
-	if limit >= c.limitForStall() {
-		stall.Fits = max(stall.Fits, stall.InFlight)
-	}
-	stall.CoversAny = stall.Fits == asked.MaxInFlight
-	if !stall.CoversAny {
-		stall.Covers = time.Duration(float64(stall.Fits)/p.Rate) * time.Second
-	}
-	return stall
 }

@@ -47,6 +47,8 @@ type container struct {
 	headroom float64
 	// limitMustRise is true if somebody else sets the values, and today's limit is too low nevertheless.
 	limitMustRise bool
+	// stallMayRaise is true while the limit is computed that the result offers in place of today's.
+	stallMayRaise bool
 	// requestFollowsUsage is true while a CPU request is decided by the usage, and not by a tested limit.
 	requestFollowsUsage bool
 }

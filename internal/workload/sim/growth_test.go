@@ -76,6 +76,7 @@ func TestNoDoubledP99IsPlainlyGreen(t *testing.T) {
 func TestAMeasuredSlopeIsNotSettled(t *testing.T) {
 	for perHour, want := range map[float64]trial.Trend{0: trial.Flat, 5: trial.Slow} {
 		s, goal := leaking(t, perHour)
+		goal.MakesStalls = true // so that its limit falls
 		r := NewRunner(s, goal.Scenarios, 1)
 		trials, last, err := tuner.Search(t.Context(), goal, nil, r, r.Elapsed, func(trial.Trial) error { return nil })
 		if err != nil || !last.Result.Verified {

@@ -20,6 +20,7 @@ func byDefault(change func(*Container)) *Runner {
 	t := &r.Goal.Tuning
 	t.QoS, t.CPURequest = scenarios.Keep, scenarios.WarmUsage
 	t.MemoryLimit, t.PileUp = scenarios.KeepLimit, scenarios.DefaultPileUp()
+	r.Goal.MakesStalls = true
 	return r
 }
 
@@ -34,10 +35,11 @@ func TestALimitThatStaysIsNotSearched(t *testing.T) {
 	r := byDefault(func(*Container) {})
 	trials, step := searched(t, r.Goal, r)
 	c, safe := step.Result.Settings[0], step.Result.Evidence[1].Safe
-	if got := purposes(trials); !slices.Equal(got, []trial.Purpose{trial.Begin, trial.Shape, trial.Confirm}) {
+	wanted := []trial.Purpose{trial.Begin, trial.Stalled, trial.Shape, trial.Confirm}
+	if got := purposes(trials); !slices.Equal(got, wanted) {
 		t.Errorf("trials: %v", got)
 	}
-	if c.MemoryLimit != present.MemoryLimit || c.MemoryRequest > 110*scenarios.MiB || !safe.Stall.CoversAny {
+	if c.MemoryLimit != present.MemoryLimit || c.MemoryRequest > 110*scenarios.MiB || safe.Stall.Trial != 2 {
 		t.Errorf("%+v; %+v", c, safe.Stall)
 	}
 	lasts(t, r, step.Result)
@@ -45,7 +47,7 @@ func TestALimitThatStaysIsNotSearched(t *testing.T) {
 	r = byDefault(func(*Container) {})
 	r.Goal.Tuning.MemoryLimit = scenarios.LowestLimit
 	trials, step = searched(t, r.Goal, r)
-	if got := step.Result.Settings[0].MemoryLimit; got != safe.Least || !slices.Contains(purposes(trials), trial.Burst) {
+	if got := step.Result.Settings[0].MemoryLimit; got != safe.Least {
 		t.Errorf("the lowest limit is %v, and the lowest safe one was %v; trials: %v", got, safe.Least, purposes(trials))
 	}
 }
@@ -58,7 +60,8 @@ func TestAnEarlierResultDoesNotLowerALimitThatStays(t *testing.T) {
 	r = byDefault(func(*Container) {})
 	r.Goal.Earlier = earlier.Result
 	trials, step := searched(t, r.Goal, r)
-	if got := step.Result.Settings[0].MemoryLimit; !step.Result.Verified || got != present.MemoryLimit || len(trials) > 2 {
+	got := step.Result.Settings[0].MemoryLimit
+	if !step.Result.Verified || got != present.MemoryLimit || len(trials) > 3 {
 		t.Errorf("%v after %v: %s", got, purposes(trials), step.Result.Why)
 	}
 }
@@ -74,15 +77,6 @@ func TestALimitFallsOnlyForAHeapThatFillsIt(t *testing.T) {
 			t.Errorf("%s: a limit of %v: %s", name, limit, step.Result.Evidence[1].LimitReason)
 		}
 		lasts(t, r, step.Result)
-	}
-}
-
-func TestALimitThatIsTooLowForAStallIsNamed(t *testing.T) {
-	r := byDefault(func(c *Container) { c.PerRequest = 4 * scenarios.MiB })
-	_, step := searched(t, r.Goal, r)
-	warnings := strings.Join(step.Result.Warnings, "\n")
-	if step.Result.Settings[0].MemoryLimit != present.MemoryLimit || !strings.Contains(warnings, "cap its workers at 1") {
-		t.Errorf("%+v: %s", step.Result.Settings, warnings)
 	}
 }
 
@@ -138,6 +132,7 @@ func TestNoiseHidesNoLeakBelowAKeptLimit(t *testing.T) {
 		first.service.Jitter = 0.01
 		r := NewRunner(first.service, first.Goal.Scenarios, seed)
 		r.Goal = first.Goal
+		r.Goal.MakesStalls = false // the seeds are those of a search without one
 		_, step, err := tuner.Search(t.Context(), r.Goal, nil, besideLivePod{r}, r.Elapsed, unsaved)
 		if err != nil || !strings.Contains(step.Result.Why, "grows by") {
 			t.Errorf("seed %d: %v: %s", seed, err, step.Result.Why)

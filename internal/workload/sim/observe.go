@@ -57,8 +57,11 @@ func (t *trialRun) run() trial.Observation {
 		at := time.Duration(n) * time.Second
 		rate := load.RateAt(at-time.Second/2) / float64(s.Replicas)
 		t.draws.minutes = at.Minutes()
-		now := s.at(t.step.Settings, t.draws, rate, t.leaked)
+		now := s.at(t.step.Settings, t.draws, rate, t.besideUsual(at))
 		t.second(at, rate, now)
+		if t.step.Purpose == trial.Stalled && t.stall(&o, at) {
+			length = n
+		}
 		for i := range t.leaked {
 			t.leaked[i] = s.Containers[i].leak(t.leaked[i], rate)
 		}

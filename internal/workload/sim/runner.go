@@ -63,9 +63,9 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 	return o, nil
 }
 
-// pileUp has no noise, and takes no time. The replies come in turns, so a flat line counts as a fixed pool.
+// pileUp has no noise, and takes no time.
 func (s *Service) pileUp(most int) *trial.PileUp {
-	p := &trial.PileUp{Share: 1, InTurns: true}
+	p := &trial.PileUp{Share: 1}
 	for _, c := range s.Containers {
 		line := trial.PileUpLine{Container: c.Name}
 		for _, n := range []int{1, most / 2, most} {

@@ -151,7 +151,7 @@ func TestTunedOnCopyThenApplied(t *testing.T) {
 		Startup: time.Minute, Time: 10 * time.Minute, DefaultMemory: true,
 		Tuning: "limits: [memory], bounds: {cpu: {min: 50m, max: 1}, memory: {min: 60Mi, max: 256Mi}}"})
 	before := s.snapshot(t)
-	// Only the sidecar has samples enough for a pile-up.
+	// Only the sidecar sees that the service talks to nobody.
 	code, printed := s.run(t, "tune", s.object, "-f", "scenarios.yaml", "--yes",
 		"--metrics", "sidecar", "--image", kube.PlimsollImage)
 	s.unchanged(t, before, printed)
@@ -163,9 +163,8 @@ func TestTunedOnCopyThenApplied(t *testing.T) {
 		t.Fatalf("code %d, want 0 and a confirmed result: %s\n%s", code, brief(r), printed)
 	}
 	expect.KeptLimit(t, r.Result, 128*scenarios.MiB, 256*scenarios.MiB)
-	expect.MeasuredStall(t, r.Result, printed)
-	if !strings.Contains(printed, "--pile-up=false turns that off") {
-		t.Errorf("the plan does not name the pile-up:\n%s", printed)
+	if stall := r.Result.Evidence[0].Safe.Stall; stall == nil || !stall.NoDependency {
+		t.Errorf("a service that talks to nobody has room for a stall: %+v", stall)
 	}
 	if code, printed := s.run(t, "apply", "--yes"); code != 0 {
 		t.Fatalf("apply: code %d\n%s", code, printed)

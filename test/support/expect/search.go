@@ -2,7 +2,6 @@
 package expect
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -52,20 +51,4 @@ func KeptLimit(t testing.TB, result trial.Result, request, limit scenarios.Bytes
 		t.Fatalf("no lowest safe limit: %+v", e)
 	}
 	return e
-}
-
-// MeasuredStall fails unless a pile-up has given each memory limit its line, or has found that line flat.
-func MeasuredStall(t testing.TB, result trial.Result, printed string) {
-	t.Helper()
-	for _, e := range result.Evidence {
-		if e.Resource != trial.Memory {
-			continue
-		}
-		if e.Safe == nil || e.Safe.Stall == nil {
-			t.Fatalf("no stall of %s was considered:\n%s", e.Container, printed)
-		}
-		if stall := e.Safe.Stall; len(stall.Line) < 2 && !strings.Contains(stall.Unmeasured, "hardly rose") {
-			t.Errorf("no pile-up of %s was measured: %s\n%s", e.Container, stall.Unmeasured, printed)
-		}
-	}
 }

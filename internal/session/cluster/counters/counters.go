@@ -28,6 +28,8 @@ type Config struct {
 	Source string
 	// NoSidecar says why the Pods can't get one; empty if they may.
 	NoSidecar string
+	// LookUp are host names that a sidecar is to resolve. Set them before Join.
+	LookUp []string
 
 	Client           *kubernetes.Client
 	Namespace, Image string

@@ -46,6 +46,8 @@ type sidecars struct {
 	live  *core.Pod
 	users map[string]sidecar.User
 	inPod copies.Sidecars
+	// relayed is empty except in a trial with a stall.
+	relayed []copies.Dependency
 	// harmless: the service has started beside them, or failed without them too.
 	harmless bool
 	// worked: they have read a Pod.
@@ -58,6 +60,7 @@ type sidecars struct {
 func newSidecars(ctx context.Context, c Config, pods Copy, raised bool) (_ *sidecars, why string) {
 	s := &sidecars{pods: pods, notice: c.Notice, live: pods.LivePod(ctx), users: map[string]sidecar.User{},
 		agent: agent.Sidecars{Client: c.Client, Namespace: c.Namespace, Image: c.Image, Template: c.Template}}
+	s.agent.LookUp = c.LookUp
 	s.logs.Follow = s.agent.Follow
 	spec := pods.Pod().Spec
 	for _, name := range s.containerNames() {
@@ -95,9 +98,8 @@ func (s *sidecars) addToPods(ctx context.Context) (why string) {
 	if err != nil {
 		return err.Error()
 	}
-	s.inPod, s.logs.SidecarOf = copies.Sidecars{Containers: set.Containers}, func(container string) string {
-		return set.Of[container]
-	}
+	s.inPod = copies.Sidecars{Containers: set.Containers, Relayed: s.relayed}
+	s.logs.SetSidecars(set.Of)
 	if len(set.PullSecrets) > 0 {
 		own := spec.ImagePullSecrets
 		if len(own) == 0 && s.live != nil { // only a Pod without any gets those of its ServiceAccount

@@ -26,6 +26,8 @@ type Sidecars struct {
 	Containers []core.Container
 	// PullSecrets replace those of the Pod, unless they are nil.
 	PullSecrets []core.LocalObjectReference
+	// Relayed are the dependencies that the Pod reaches through the first sidecar.
+	Relayed []Dependency
 }
 
 // LivePod returns a Ready Pod of the original, or else one that was OOM-killed. It returns nil if there is neither.
@@ -92,7 +94,7 @@ func (k *Copy) writeSidecars(e *objects.Edit) error {
 		return nil
 	}
 	at := func(name string) objects.Path { return objects.Path{"spec", "template", "spec", name} }
-	spec := withSidecars(t.Spec, k.Pod().Spec, k.sidecars)
+	spec := withRelay(withSidecars(t.Spec, k.Pod().Spec, k.sidecars), k.Pod().Spec, k.sidecars.Relayed)
 	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&spec)
 	if err != nil {
 		return err
@@ -108,7 +110,7 @@ func (k *Copy) writeSidecars(e *objects.Edit) error {
 			return err
 		}
 	}
-	return nil
+	return writeRelay(e, spec, len(k.sidecars.Relayed) > 0)
 }
 
 func isCountersSidecar(c core.Container) bool { return kubernetes.IsCountersSidecar(c.Name) }
