@@ -31,7 +31,7 @@ hold stall history compare releases pull-requests: export GOFLAGS := $(shell $(G
 .PHONY: proofs race test-fresh platforms fuzz kill check-versions restore examples test-v2
 .PHONY: e2e e2e-engine e2e-v2 e2e-kind e2e-long throwaway no-registry pull-requests lint-pulls
 .PHONY: hold days evidence whole-cluster weeks history learned ordinary visits starters stall compare releases
-.PHONY: rollout paused-rollout full-node
+.PHONY: first-limits rollout paused-rollout full-node
 
 proofs: ## More: list the proofs that Plimsoll works and that its values hold
 	@$(call list,Behaviour,Proofs that Plimsoll works)
@@ -198,6 +198,15 @@ stall: $(if $(PROGRAM),,build) ## Values: memory limits survive a stalled databa
 	$(GO) test -count=1 -v -timeout 8h -run TestStall ./test/oracle/pods -args -stall=30s -services='$(STALLED)' \
 	  -state='$(abspath $(or $(STATE),.cache/oracle/stall))' -lanes=$(or $(LANES),1) -lowest=$(or $(LOWEST),true) \
 	  $(if $(VM),-vm) $(STALL)
+
+# Steps that have ended are kept in STATE/SERVICE: remove a folder to run its step again.
+NEW = $(or $(SERVICES),stock,cranes,wordpress,tracker,django,php-fpm)
+first-limits: export PLIMSOLL_BIN = $(abspath $(or $(PROGRAM),bin/plimsoll))
+first-limits: $(if $(PROGRAM),,build) ## Values: a new service's memory limit survives locked tables; SERVICES=a,b; 1 hour
+	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
+	@$(call install_apps,mariadb postgresql redis $(subst $(comma), ,$(NEW)))
+	$(GO) test -count=1 -v -timeout 8h -run TestFirstLimits ./test/oracle/pods -args -stall=30s -services='$(NEW)' \
+	  -state='$(abspath $(or $(STATE),.cache/oracle/first-limits))' $(STALL)
 
 # Steps that have ended are kept in .cache/oracle/compare/SERVICE: remove a folder to run its step again.
 compare: build ## Values: whose values survive five test cases, or DAYS=3,6: ours, KRR's or the VPA's; 2 hours

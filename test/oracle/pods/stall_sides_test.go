@@ -5,11 +5,13 @@ import (
 	"flag"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/test/support/machine"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -36,6 +38,8 @@ type stallRecord struct {
 	Length time.Duration `json:"length_ns"`
 	Peaks  peaks         `json:"memory_peaks"`
 	Visits visits        `json:"visits"`
+	// HeapErrors counts the lines of the log that report one.
+	HeapErrors int `json:"heap_errors,omitempty"`
 }
 
 // stallIfDue runs one side at a time: after a stall, the backlog of two would overload the machine.
@@ -74,6 +78,11 @@ func (s *stallSite) stall(t *testing.T, side stallSide, node string) {
 	p.wait(aroundStall)
 	mean, most := load()
 	record := stallRecord{Length: length, Visits: endVisits(), Peaks: endPeaks()}
+	for line := range strings.Lines(p.cluster.Kubectl(t, "-n", p.namespace, "logs", "deploy/"+s.name)) {
+		if runtimes.HeapErrorIn(line) != "" {
+			record.HeapErrors++
+		}
+	}
 	r := result{Stall: &record, Hold: live.end(0), Load: mean, MostLoad: most}
 	must(t, p.ctx.Err())
 	r.save(t, dir)

@@ -73,10 +73,26 @@ func (s *stallSite) startDatabase() {
 		data := core.VolumeMount{Name: "data", MountPath: "/var/lib/" + path}
 		pod.Containers[0].VolumeMounts = append(pod.Containers[0].VolumeMounts, data)
 	}
+	if s.app.TLS {
+		addCertificate(p, pod)
+	}
 	applyObject(p, &server)
 	p.cluster.Kubectl(t, "-n", p.namespace, "rollout", "status", "statefulset/"+name, "--timeout=5m")
 	s.address = p.cluster.Kubectl(t, "-n", p.namespace, "get", "pod", name+"-0", "-o", "jsonpath={.status.podIP}")
 	s.seed(p)
+}
+
+// addCertificate makes a MariaDB offer TLS, with a certificate that it has signed itself.
+func addCertificate(p *proof, pod *core.PodSpec) {
+	key, certificate := filepath.Join(p.t.TempDir(), "key"), filepath.Join(p.t.TempDir(), "certificate")
+	must(p.t, exec.CommandContext(p.ctx, "openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes",
+		"-subj", "/CN=mariadb", "-keyout", key, "-out", certificate).Run())
+	p.cluster.Kubectl(p.t, "-n", p.namespace, "create", "secret", "tls", "tls", "--key", key, "--cert", certificate)
+	secret := core.VolumeSource{Secret: &core.SecretVolumeSource{SecretName: "tls"}}
+	pod.Volumes = append(pod.Volumes, core.Volume{Name: "tls", VolumeSource: secret})
+	c := &pod.Containers[0]
+	c.VolumeMounts = append(c.VolumeMounts, core.VolumeMount{Name: "tls", MountPath: "/tls"})
+	c.Args = append(c.Args, "--ssl-cert=/tls/tls.crt", "--ssl-key=/tls/tls.key")
 }
 
 // seed runs the application once, beside its database.

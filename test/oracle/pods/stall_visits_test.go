@@ -16,6 +16,8 @@ const (
 	gatewayTimeout = time.Minute
 	// keepAliveFrom is a rate. Above it, new connections would cost more than the hits.
 	keepAliveFrom = 20
+	// blockedFrom is how long a hit has to take to count as blocked.
+	blockedFrom = 5 * time.Second
 )
 
 // visits are those of one Pod.
@@ -27,11 +29,16 @@ type visits struct {
 	MostInFlight int64         `json:"most_in_flight"`
 	Longest      time.Duration `json:"longest_ns"`
 	FirstFailure string        `json:"first_failure,omitempty"`
+	// Harmed are the times at which hits ended that had failed, or had taken longer than blockedFrom.
+	Harmed []time.Time `json:"harmed,omitempty"`
 }
 
 func (v *visits) add(hit gateway.Hit) {
 	v.Hits++
 	v.MostInFlight, v.Longest = max(v.MostInFlight, hit.InFlight), max(v.Longest, hit.Took)
+	if hit.Err != nil || hit.Took > blockedFrom {
+		v.Harmed = append(v.Harmed, time.Now())
+	}
 	switch {
 	case errors.Is(hit.Err, gateway.ErrFull):
 		v.Refused++

@@ -17,6 +17,8 @@ type Stalled struct {
 	TunedPath string
 	// Heap: its limit must hold a full heap, which no stall has to fill.
 	Heap bool
+	// TLS: its MariaDB needs a certificate. Restricted: its namespace enforces that Pod Security Standard.
+	TLS, Restricted bool
 }
 
 // AllStalled returns the services in the order in which they begin.
@@ -39,6 +41,24 @@ func AllStalled() []Stalled {
 		holdsMemory("lighttpd", "a process for each request"),
 		holdsMemory("uwsgi", "forks slowly, behind its router"),
 	}
+}
+
+// AllNew returns the services of "make first-limits", which are tuned as if they had never been deployed.
+func AllNew() []Stalled {
+	products := func(name string) App {
+		return App{Name: name, Database: "mariadb", Rate: 50, routes: []route{{1, "/products?page={9}"}}}
+	}
+	all := []Stalled{
+		{Kind: "Node.js", App: products("stock"), Table: "product", Heap: true, Restricted: true},
+		{Kind: "a JVM", App: products("cranes"), Table: "product", Heap: true, TLS: true},
+	}
+	for _, s := range AllStalled() {
+		if slices.Contains([]string{"tracker", "django", "php-fpm", "wordpress"}, s.Name) {
+			s.Restricted = s.Name == "django"
+			all = append(all, s)
+		}
+	}
+	return all
 }
 
 // holdsMemory returns a server of php-fpm/page.php, which holds 5 MB while it asks Redis.

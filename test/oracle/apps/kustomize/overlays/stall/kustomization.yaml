@@ -1,14 +1,16 @@
-# What "make stall" runs. It gives each workload a namespace, and each service a database server of its own.
+# What "make stall" and "make first-limits" run. Each workload gets a namespace, and each service a database server.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: apps
 resources:
   - ../prod
+  - cranes.yaml
   - django.yaml
   - lighttpd.yaml
   - php-fpm.yaml
   - redis.yaml
   - redis-commander.yaml
+  - stock.yaml
   - tracker.yaml
   - uwsgi.yaml
 patches:

@@ -1,0 +1,2 @@
+#!/bin/sh
+exec test/oracle/apps/stock/seed.sh cranes SSL
