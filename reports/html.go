@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"html/template"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -149,6 +150,9 @@ func newPage(r Run) (page, error) {
 	r.Saved = Saved{Folder: "report.json"} // a page is read later, when another run may be the latest
 	p := page{inlined: assets, Title: title(r), Subtitle: subtitle(r), Document: documentOf(r), Usage: usageDrawings(r),
 		Failures: failures(r), Setting: setting(r), Compat: newCompatView(r.Compat), Calls: newCallMap(r)}
+	if measured := measuredBesideSLOs(r); measured != "" {
+		p.Document.Why = slices.Insert(p.Document.Why, min(len(p.Document.Why), 1), measured)
+	}
 	for i, step := range p.Document.Next {
 		if step.Command != "" && r.Next == nil {
 			p.Document.Next[i].Command += "   # in the folder of this page"

@@ -102,7 +102,9 @@ func changesTable(r Run) document.Table {
 			owner = ""
 		}
 		t.Add(Clean(owner), Clean(setting), Clean(now), Clean(next), Clean(why))
-		t.Mark(3, tone)
+		if now != next {
+			t.Mark(3, tone)
+		}
 		last = cmp.Or(owner, last)
 	}
 	for _, a := range Answers(r) {
@@ -171,11 +173,12 @@ func reasons(r Run) (all []string) {
 		}
 		add(e.Request, " request "+e.RequestReason, e.RequestFloors)
 		add(e.Recommended, fmt.Sprintf(" limit %s: %s", e.Resource.Text(e.Recommended), e.LimitReason), e.Floors)
-		if s := e.Safe; s != nil && s.Stall != nil && (s.Stall.Unmeasured != "" || failsInStall(s)) {
-			continue
-		} else if s != nil {
+		switch s := e.Safe; {
+		case s != nil && s.Stall != nil && (s.Stall.Unmeasured != "" || failsInStall(s)):
+		case s != nil && int64(s.Least) == e.Recommended: // the first sentence has said so
+		case s != nil:
 			all = append(all, fmt.Sprintf("  The lowest safe limit is %s: %s.", e.Resource.Text(int64(s.Least)), s.Why))
-		} else if e.LeastSafe > 0 && len(e.Floors) > 0 && e.Warm == nil {
+		case e.LeastSafe > 0 && len(e.Floors) > 0 && e.Warm == nil:
 			all = append(all, fmt.Sprintf("  The lowest safe limit is %s.", e.Resource.Text(e.LeastSafe)))
 		}
 	}

@@ -90,6 +90,9 @@ type Margin struct {
 	Unknown string `json:"unknown_reason,omitempty"`
 }
 
+// Summary returns the measured value beside its bound, such as "p99 66 ms (SLO 50 ms)".
+func (m Margin) Summary() string { return marginText(m) }
+
 // marginText is "p99 66 ms (SLO 50 ms)", "errors 0.4% (SLO 0.1%)".
 func marginText(m Margin) string {
 	if m.Value == nil {
