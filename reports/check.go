@@ -36,6 +36,9 @@ type Next struct {
 func addCheck(d *document.Document, r Run) {
 	c := *r.Check
 	d.Why, d.Facts = []string{whyChecked(r)}, []string{Cost(r)}
+	if c.Judgement == trial.Pass && looksLevel(r) {
+		d.Why = append(d.Why, "This check does not look for slow leaks. The check of a release does, and so does tune.")
+	}
 	var spare []string
 	for i, f := range c.Findings {
 		switch {

@@ -141,6 +141,17 @@ type caveat struct {
 	but, more string
 }
 
+// looksLevel reports whether a check that does not look for leaks has ended its soak with memory that hardly grew. Most
+// healthy services do so, and no setting would make such a soak longer, so the headline has no caveat for them.
+func looksLevel(r Run) bool {
+	soak := confirmingSoak(r)
+	mayGrow := func(g trial.Growth) bool {
+		return g.Metric == metric.MemoryUse && (g.PerHour == nil || *g.PerHour >= trial.LeastLeak)
+	}
+	endsByItself := r.Check != nil && soak.Step.Settle != nil && !soak.Step.Settle.Leaks
+	return endsByItself && !slices.ContainsFunc(soak.Verdict.Growth, mayGrow)
+}
+
 func caveats(r Run) (all []caveat) {
 	add := func(applies bool, but, more string) {
 		if applies {
@@ -182,8 +193,8 @@ func caveats(r Run) (all []caveat) {
 	isJudged := r.Check != nil && soak.Step.Settle != nil && soak.Step.Settle.Leaks // its findings have the leaks
 	add(grows(true, trial.Grows) && !isJudged, "memory still grows", "")
 	add(grows(false, trial.Grows), "the service got slower during the soak", "")
-	add(grows(true, trial.Unclear) && !grows(true, trial.Grows) && soak.Step.PlateauIn == 0, "a memory leak is not ruled out",
-		"The soak was too short to tell: "+longer+".")
+	mayLeak := grows(true, trial.Unclear) && !grows(true, trial.Grows) && soak.Step.PlateauIn == 0
+	add(mayLeak && !looksLevel(r), "a memory leak is not ruled out", "The soak was too short to tell: "+longer+".")
 	add(r.searches() && soak.Verdict.UsedUp != "", "one limit has no headroom", "")
 	add(autoscaling.TargetUntested(r.Trials, result), "the HPA's target is not tested", "")
 	add(len(result.Conflicts) > 0 || !r.searches() && r.Compat != nil && r.Compat.Worst() == autoscaling.Error, "the cluster's settings have a conflict", "")

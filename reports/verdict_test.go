@@ -159,3 +159,19 @@ func TestTheVerdictNamesWhatAWorkerOrAJobMayHide(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckOfLevelMemoryHasNoCaveatInItsHeadline(t *testing.T) {
+	for perHour, wantsCaveat := range map[float64]bool{0: false, 2 * trial.LeastLeak: true} {
+		r := checkedRun()
+		r.Check.Judgement = trial.Pass
+		r.Check.Findings = nil
+		setGrowth(r, trial.Unclear)
+		for i := range r.Trials {
+			r.Trials[i].Step.Settle = &trial.Settle{}
+			r.Trials[i].Verdict.Growth[0].PerHour = &perHour
+		}
+		if got := headline(r); strings.Contains(got, "leak") != wantsCaveat {
+			t.Errorf("with a growth of %.0f bytes an hour, the headline is %q", perHour, got)
+		}
+	}
+}
