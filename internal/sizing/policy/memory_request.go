@@ -102,8 +102,9 @@ func (c container) testedHeapWhenFull(limit int64) need {
 		heap = lean
 		why = "its heap will grow to %s"
 	}
-	return c.roundedUp(trial.FromHeap, heap+c.besideHeap()*(1+c.headroom/2), why+", and %s is beside it, plus %s",
-		c.text(heap), c.text(c.besideHeap()), units.Percent(c.headroom/2))
+	margin := c.besideHeap() * c.headroom / 2
+	return c.roundedUp(trial.FromHeap, heap+c.besideHeap()+margin, why+", and %s is beside it, plus %s",
+		c.text(heap), c.text(c.besideHeap()), c.text(margin))
 }
 
 // requestCoversAJobsPeak reports whether the container belongs to a Job and keeps a memory limit that is above its
