@@ -1,6 +1,9 @@
 package ranking
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -13,6 +16,28 @@ type Past struct {
 	Facts []trial.LiveUse
 	// Throttled is the share of its periods, by container.
 	Throttled map[string]float64
+}
+
+// UnreadThrottling begins each line of Reading.Unread that is about the kubelets' counters of throttling.
+const UnreadThrottling = "throttling on "
+
+// withoutFilledGaps returns the reading without its lines about unread throttling, if the histories have the throttling
+// of each container with a CPU limit. The kubelets would then have added nothing.
+func (r Reading) withoutFilledGaps() Reading {
+	hasHistory := false
+	for _, w := range r.Workloads {
+		for _, c := range w.Containers {
+			_, isKnown := w.Past.Throttled[c.Name]
+			if c.CPULimit > 0 && !isKnown {
+				return r
+			}
+			hasHistory = hasHistory || isKnown
+		}
+	}
+	r.Unread = slices.DeleteFunc(slices.Clone(r.Unread), func(line string) bool {
+		return hasHistory && strings.HasPrefix(line, UnreadThrottling)
+	})
+	return r
 }
 
 // A container is at risk if it needs aboveRequest times its request, and by more than an idle one uses.
