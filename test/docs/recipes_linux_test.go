@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/plimsoll/plimsoll/test/support/built"
 	"github.com/plimsoll/plimsoll/test/support/forge"
@@ -112,29 +113,26 @@ func followLogIn(t *testing.T, r *reader, page string) {
 	r.record(t, page, r.succeeding(t, s.env))
 }
 
-// followPipeline also runs the generated job for a pull request that does not fit. The page shows that job's diff.
+// followPipeline also runs the generated job for a pull request that does not fit. The page and the README show that
+// job's comment.
 func followPipeline(t *testing.T, r *reader, page string) {
 	s := newShop(t, r, demoManifests(shopValues))
 	s.deploy()
-	r.record(t, page, func(line string) string {
-		output := r.mustType(t, line, s.env, 0)
-		if !strings.HasPrefix(line, "plimsoll init --ci") {
-			return output
-		}
-		pipeline, err := os.ReadFile(filepath.Join(r.dir, ".github/workflows/limits.yml"))
-		must(t, err)
-		runner := forge.Runner{
-			Checkout: r.dir, Program: built.Program(t, "cmd/plimsoll"), Kubeconfig: s.kubeconfig, Commit: nextVersion,
-		}
-		printed, err := runner.Command(t, pipeline).CombinedOutput()
-		t.Logf("%s", printed)
-		if exit, ok := errors.AsType[*exec.ExitError](err); !ok || exit.ExitCode() != 1 {
-			t.Fatalf("the job should be red with exit code 1: %v", err)
-		}
-		diff, err := os.ReadFile(filepath.Join(r.dir, "plimsoll-report/values.diff"))
-		must(t, err)
-		return string(diff)
-	})
+	r.record(t, page, r.succeeding(t, s.env))
+	pipeline, err := os.ReadFile(filepath.Join(r.dir, ".github/workflows/limits.yml"))
+	must(t, err)
+	runner := forge.Runner{
+		Checkout: r.dir, Program: built.Program(t, "cmd/plimsoll"), Kubeconfig: s.kubeconfig, Commit: nextVersion,
+	}
+	printed, err := runner.Command(t, pipeline).CombinedOutput()
+	t.Logf("%s", printed)
+	if exit, ok := errors.AsType[*exec.ExitError](err); !ok || exit.ExitCode() != 1 {
+		t.Fatalf("the job should be red with exit code 1: %v", err)
+	}
+	comment, err := os.ReadFile(filepath.Join(r.dir, "plimsoll-report/comment.md"))
+	must(t, err)
+	writeComment(t, page, string(comment))
+	writeComment(t, filepath.Join(manual, "../README.md"), string(comment))
 }
 
 // followWeekly also runs the generated pipeline with the page's kubeconfig, which has to open a pull request.
@@ -146,7 +144,13 @@ func followWeekly(t *testing.T, r *reader, page string) {
 	})
 	source := filepath.Join(t.TempDir(), "plimsoll.tar.gz")
 	team.run("tar -I 'gzip -1' -chf " + source + " -C " + filepath.Dir(built.Program(t, "cmd/plimsoll")) + " plimsoll")
-	env := append(team.env, "KUBECONFIG="+team.cluster.Kubeconfig, "SOURCE="+source, "PLIMSOLL="+repository(t))
+	kubeconfig := filepath.Join(t.TempDir(), "kubeconfig")
+	team.run(`kubectl config view --raw >` + kubeconfig + `; export KUBECONFIG=` + kubeconfig + `
+		kubectl config rename-context "$(kubectl config current-context)" production`)
+	// As a proxy, the Prometheus answers under any name, so the page shows no address of this test.
+	team.forge.Env["HTTP_PROXY"] = team.history
+	env := append(team.env, "KUBECONFIG="+kubeconfig, "SOURCE="+source, "PLIMSOLL="+repository(t),
+		"HTTP_PROXY="+team.history, "PROMETHEUS=http://prometheus.example.com")
 	r.mustType(t, `git clone -q "$MANIFESTS" .`, env, 0)
 	r.record(t, page, r.succeeding(t, env))
 
@@ -161,11 +165,14 @@ func followWeekly(t *testing.T, r *reader, page string) {
 	}
 }
 
+// untilAVerdict is how long the tutorial tells its reader to wait after the rollout.
+const untilAVerdict = 11 * time.Minute
+
 func followTutorial(t *testing.T, r *reader, page string) {
 	team := newTeam(t)
 	r.record(t, page, func(line string) string {
 		if strings.HasPrefix(line, "plimsoll verify") {
-			return r.mustType(t, line, team.env, 3) // it is too early for a verdict
+			time.Sleep(untilAVerdict)
 		}
 		output := r.mustType(t, line, team.env, 0)
 		if strings.Contains(line, "--pull-request") {

@@ -59,6 +59,26 @@ func writeOutputs(t *testing.T, page string, outputs []string) {
 	must(t, os.WriteFile(page, []byte(filled), 0o644))
 }
 
+var (
+	// quotedComment matches the quotation of a pull request's comment, which begins with its verdict in bold.
+	quotedComment = regexp.MustCompile(`(?m)^> \*\*.*\n(?:>.*\n)*`)
+	heading       = regexp.MustCompile(`\A## (.*)`)
+)
+
+// writeComment replaces the quoted comment of the page. The heading becomes bold text, so that the page gets no section.
+func writeComment(t *testing.T, page, comment string) {
+	text, err := os.ReadFile(page)
+	must(t, err)
+	if !quotedComment.Match(text) {
+		t.Fatalf("%s quotes no comment", page)
+	}
+	var quoted strings.Builder
+	for line := range strings.Lines(heading.ReplaceAllString(strings.TrimSpace(comment), "**$1**")) {
+		quoted.WriteString(strings.TrimRight("> "+line, " \n") + "\n")
+	}
+	must(t, os.WriteFile(page, quotedComment.ReplaceAllLiteral(text, []byte(quoted.String())), 0o644))
+}
+
 // typeAtTerminal runs a command at a terminal, and agrees to any plan. It returns the command's standard output.
 func (r *reader) typeAtTerminal(t *testing.T, line string, env []string) (code int, result string) {
 	// script gives all three streams the terminal, so the standard output leaves by its standard error, kept as 3.

@@ -52,8 +52,8 @@ type team struct {
 	forge   *forge.Forge
 	// checkout is the one from which it deploys.
 	checkout string
-	// scraping is the address of the Prometheus that reads the cluster.
-	scraping string
+	// scraping is the address of the Prometheus that reads the cluster, and history that of the one with 14 days.
+	scraping, history string
 	// env has the variables that the tutorial names.
 	env []string
 }
@@ -63,11 +63,11 @@ func newTeam(t *testing.T) *team {
 	m.publishManifests()
 	m.deploy()
 	m.sendVisitors()
-	history := m.recordHistory()
+	m.history = m.recordHistory()
 	kubeconfig := m.cluster.Aged(t, historyLength)
 	m.run("kubectl config rename-context aged staging --kubeconfig " + kubeconfig)
-	m.env = append(m.env, "KUBECONFIG="+kubeconfig, "PROMETHEUS="+history, "REGISTRY="+serveRegistry(t, m.cluster),
-		"NAMESPACE=apps", "WORKLOAD=deploy/wordpress", "PEAK=3/s")
+	m.env = append(m.env, "KUBECONFIG="+kubeconfig, "PROMETHEUS="+m.history,
+		"REGISTRY="+serveRegistry(t, m.cluster), "NAMESPACE=apps", "WORKLOAD=deploy/wordpress", "PEAK=3/s")
 	return m
 }
 
