@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"path/filepath"
@@ -37,6 +38,20 @@ type versionBefore struct {
 
 // lacksRoom matches the errors of Kubernetes for a Pod that would have fitted without a second copy.
 var lacksRoom = regexp.MustCompile(`exceeded quota|ResourceQuota|Insufficient \w+|Too many pods`)
+
+// lackOfRoom returns the error of a trial whose copy or load found no room in the cluster, and nil for any other trial.
+// A load that can't start ends no run, so only the observation tells of that.
+func lackOfRoom(o trial.Observation, err error) error {
+	if err != nil && lacksRoom.MatchString(err.Error()) {
+		return err
+	}
+	for _, doubt := range o.Invalid {
+		if lacksRoom.MatchString(doubt.Text) {
+			return errors.New(doubt.Text)
+		}
+	}
+	return nil
+}
 
 // fitsBeside reports whether both versions may get their load at once. Two copies would take each other's messages,
 // and might end each other's sessions or delete each other's data in a shared database.
@@ -128,12 +143,14 @@ func (v *versionBefore) RunTrial(ctx context.Context, step trial.Step) (trial.Ob
 	var running sync.WaitGroup
 	running.Go(func() { v.repeat(beside, step, &until) })
 	o, err := v.tested.RunTrial(ctx, step)
-	if until.Store(int64(timeToMatch(step, o))); err != nil {
+	until.Store(int64(timeToMatch(step, o)))
+	lack := lackOfRoom(o, err)
+	if err != nil || lack != nil {
 		cancel()
 	}
 	running.Wait()
-	if err != nil && ctx.Err() == nil && lacksRoom.MatchString(err.Error()) {
-		v.giveUp(err)
+	if lack != nil && ctx.Err() == nil {
+		v.giveUp(lack)
 		v.tested.Tell.Notice("there is no room for two copies, so the version before is tested afterwards")
 		step.Fresh = true
 		return v.tested.RunTrial(ctx, step)
@@ -167,7 +184,7 @@ func (v *versionBefore) repeat(ctx context.Context, step trial.Step, until *atom
 	step.ToTheEnd = true
 	v.bed.EndLoadsAt(func(loaded time.Duration) bool { return until.Load() > 0 && int64(loaded) >= until.Load() })
 	t, err := trial.RunTrial(ctx, v.bed.Goal, step, len(v.trials)+1, v.bed.Runner, v.bed.Clock)
-	if err != nil {
+	if err = cmp.Or(err, lackOfRoom(t.Observation, nil)); err != nil {
 		v.giveUp(err)
 		return
 	}
