@@ -127,6 +127,9 @@ func usageTable(r Run) (t document.Table, guessed string) {
 				}
 				requests = append(requests, fmt.Sprintf("%s: %s", x.Resource, x.Text(guess)))
 			}
+			if math.IsNaN(x.used) && x.Resource == trial.Memory && wasOOMKilled(r, s.Container) {
+				used = "all of its limit"
+			}
 			t.Add([]string{Clean(x.owner), x.Name(), x.Text(request), x.Text(r.Goal.Before.Limit(l)), used, share, found}[:len(t.Head)]...)
 		}
 		if len(requests) > 0 && guesses {
@@ -134,6 +137,14 @@ func usageTable(r Run) (t document.Table, guessed string) {
 		}
 	}
 	return t, guessed
+}
+
+// wasOOMKilled reports whether a trial has killed the container at its memory limit, which loses its last counters.
+func wasOOMKilled(r Run, container string) bool {
+	return slices.ContainsFunc(r.Trials, func(t trial.Trial) bool {
+		isKill := t.Verdict.Mode == trial.OOM || t.Verdict.Mode == trial.OOMStart
+		return isKill && t.Verdict.Culprit != nil && t.Verdict.Culprit.Container == container
+	})
 }
 
 // usageText takes millicores or bytes. Unlike a setting, usage is rounded, and may be 0.
