@@ -33,10 +33,10 @@ var recipes = map[string]func(t *testing.T, r *reader, page string){
 
 const manual = "../../docs"
 
-// isRecipe reports whether TestRecipes follows the page.
+// isRecipe reports whether TestRecipes follows the page, or TestTutorial in test/kind.
 func isRecipe(page string) bool {
 	name := filepath.Base(page)
-	return filepath.Dir(page) == manual && (recipes[name] != nil || name == "why.md")
+	return filepath.Dir(page) == manual && (recipes[name] != nil || name == "why.md" || name == "tutorial-kind.md")
 }
 
 // TestRecipes types each command of the recipes as it stands, and writes the outputs into the pages.

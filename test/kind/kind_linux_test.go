@@ -101,14 +101,14 @@ func (p project) write(name, text string) {
 	}
 }
 
-// wrap makes the program run a line of the shell before it starts.
+// wrap makes the program run a line of the shell before it starts. The line finds the program in $program.
 func (p project) wrap(program, line string) {
 	p.Helper()
 	path, err := exec.LookPath(program)
 	if err != nil {
 		p.Fatal(err)
 	}
-	p.write("bin/"+program, "#!/bin/sh\n"+line+"\nexec "+path+` "$@"`)
+	p.write("bin/"+program, "#!/bin/sh\nprogram="+path+"\n"+line+"\n"+`exec "$program" "$@"`)
 }
 
 // run runs a line of the shell, and returns what it printed. It expects the exit code, and each text in the output.

@@ -1,7 +1,7 @@
 // Command record runs the commands of a tutorial, and writes what they print into it, so that nobody edits an output by hand.
 //
 // Indented lines are commands, which share one shell. A fenced block gets the standard output of the command before it. With the word
-// "log" after its fence, it gets the standard error too.
+// "log" after its fence, it gets the standard error too. With "failed", the command has to exit with 1.
 package main
 
 import (
@@ -47,6 +47,8 @@ func record(page, commit string) error {
 			script += "\n" + p[1]
 		case p[2] == "log":
 			script += fmt.Sprintf(` 2>&1 | tee "$0/%d"`, i)
+		case p[2] == "failed":
+			script += fmt.Sprintf(` | tee "$0/%d" && exit 1 || [ $? = 1 ]`, i)
 		default:
 			script += fmt.Sprintf(` | tee "$0/%d"`, i)
 		}

@@ -1,0 +1,4 @@
+FROM scratch
+COPY notes /notes
+USER 1000
+ENTRYPOINT ["/notes"]
