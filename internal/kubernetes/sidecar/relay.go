@@ -173,7 +173,7 @@ func (r *relay) serve(ctx context.Context, listener *net.TCPListener, to netip.A
 
 // serveUntilStall forwards a connection. If the stall interrupts it, the container notices only at the stall's end.
 func (r *relay) serveUntilStall(app *net.TCPConn, to netip.AddrPort) {
-	defer app.Close()
+	defer func() { _ = app.Close() }()
 	forward(r.untilStall, app, nil, to)
 	if r.untilStall.Err() != nil {
 		<-r.ended
@@ -196,7 +196,7 @@ func (r *relay) serveAfterStall(ctx context.Context, app *net.TCPConn, to netip.
 	}
 	go func() {
 		defer func() { <-slots }()
-		defer app.Close()
+		defer func() { _ = app.Close() }()
 		if sent, waits := r.readEarlyBytes(app); waits {
 			forward(ctx, app, sent, to)
 		}
@@ -227,7 +227,7 @@ func forward(ctx context.Context, app *net.TCPConn, sent []byte, to netip.AddrPo
 	if err != nil {
 		return
 	}
-	defer dependency.Close()
+	defer func() { _ = dependency.Close() }()
 	defer context.AfterFunc(ctx, func() { _ = dependency.Close() })()
 	go func() {
 		_, _ = dependency.Write(sent) // the copy below meets the same error
