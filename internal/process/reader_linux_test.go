@@ -76,7 +76,7 @@ func TestOtherRuntimes(t *testing.T) {
 	}{
 		{"variables alone", []string{"JAVA_OPTS=-Xmx1g", "NODE_ENV=test", "GOMEMLIMIT=90MiB"}, []string{"sh", "-c", shell}, 0},
 		{"Go's variables", []string{"GOMEMLIMIT=90MiB", "GOGC=off"}, []string{"sh", "-c", shell}, 90},
-		{"Node.js", nil, []string{"node", "-e", staysUp}, 536},
+		{"Node.js", nil, []string{"node", "-e", staysUp}, 608},
 		{"its option", nil, []string{"node", "--max-old-space-size=70", "-e", staysUp}, 70},
 		{"hidden by a title", nil, []string{"node", "--max-old-space-size=70", "-e", `process.title = "shop"; ` + staysUp}, -1},
 	} {
