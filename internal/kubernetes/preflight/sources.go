@@ -26,11 +26,14 @@ type Source struct {
 	unknown string
 }
 
+// LiveUsage is what a run lacks without metrics-server.
+const LiveUsage = "usage as in kubectl top and for the HPA"
+
 func metricsServer(ctx context.Context, c *kubernetes.Client, q Question, groups map[string]bool) Source {
 	s := Source{
 		Name:  "metrics-server",
 		Mode:  Tune,
-		Lacks: "usage as in kubectl top and for the HPA",
+		Lacks: LiveUsage,
 		Fix:   "install metrics-server, or grant the ClusterRole plimsoll-tune of deploy/rbac.yaml",
 	}
 	if groups != nil && !groups["metrics.k8s.io"] {

@@ -71,6 +71,9 @@ func isPatched(file scenarios.File) bool { return file.Workload.CopyPatch.Reveal
 func (s *copied) checkRights(ctx context.Context, check rightsCheck) ([]preflight.Missing, error) {
 	check.question = onCopy(check.question, s.name)
 	missing, err := check.run(ctx)
+	if s.Next != nil && !check.counters.ReadsLivePods { // a sidecar measures all that a release is judged by
+		missing = slices.DeleteFunc(missing, func(m preflight.Missing) bool { return m.What == preflight.LiveUsage })
+	}
 	return withUnknown(missing), err
 }
 
