@@ -36,6 +36,8 @@ type Goal struct {
 	Shaped bool `json:"shaped_load,omitempty"`
 	// MakesStalls is true if the dependencies of the workload can be made to hang in a trial.
 	MakesStalls bool `json:"makes_stalls,omitempty"`
+	// FollowsCheck is true if the search only finds the diff for a failed check. It then stalls no limit that stays.
+	FollowsCheck bool `json:"follows_check,omitempty"`
 	// DefaultCPULimit is what a LimitRange gives a container without a CPU limit; 0: none.
 	DefaultCPULimit scenarios.MilliCPU `json:"default_cpu_limit_millicores,omitempty"`
 	// DefaultMemoryLimit and DefaultMemoryRequest are the same for memory.

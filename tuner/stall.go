@@ -182,7 +182,7 @@ func (s *search) stall() (step trial.Step, open bool) {
 	step.Reason = fmt.Sprintf("%s Its dependencies hang for %s, at %s",
 		question, units.Time(step.For), s.textOf(step.Settings))
 	if s.unprovenInStall() == nil { // only a limit that stays is in question, so the soak comes first
-		return step, s.fitsBudget(step, s.soaks.passed == nil)
+		return step, !s.goal.FollowsCheck && s.fitsBudget(step, s.soaks.passed == nil)
 	}
 	if !s.fitsBudget(step, false) {
 		return s.end(trial.BudgetSpent, s.budgetText()+" before a stall could confirm the values"), true

@@ -143,6 +143,7 @@ func (c *search) plan() testbed.Plan {
 }
 
 func (c *search) openLog(ctx context.Context, r *run) (err error) {
+	r.contents.Header.Goal.FollowsCheck = c.checked != nil
 	if c.From != "" {
 		if r.contents.Header.Goal.Earlier, err = earlierResult(c.From, r.bed); err != nil {
 			return fault.BadInput(fmt.Errorf("--from: %w", err))

@@ -67,6 +67,19 @@ func TestALimitThatStaysAndDoesNotSurviveSaysWhatWould(t *testing.T) {
 	}
 }
 
+func TestTheSearchForADiffStallsOnlyALimitThatItChanges(t *testing.T) {
+	for limit, wantsStall := range map[scenarios.Bytes]bool{512 * scenarios.MiB: false, 64 * scenarios.MiB: true} {
+		r := byDefault(func(c *Container) { c.PerRequest = 8 * scenarios.KiB })
+		r.Goal.FollowsCheck = true
+		r.Goal.Before[0].MemoryRequest = 48 * scenarios.MiB
+		r.Goal.Before[0].MemoryLimit = limit
+		trials, step := searched(t, r.Goal, r)
+		if !step.Result.Verified || (len(stallsIn(trials)) > 0) != wantsStall {
+			t.Errorf("from a limit of %v: %v: %s", limit, purposes(trials), step.Result.Why)
+		}
+	}
+}
+
 // reporting changes what a simulated service has shown.
 type reporting struct {
 	*Runner
