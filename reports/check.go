@@ -10,6 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -93,7 +94,13 @@ const usedOfNeed = 0.96
 func usageTable(r Run) (t document.Table, guessed string) {
 	t = document.Table{Head: []string{"Container", "Resource", "Request", "Limit", "Used at most", "Of request"}, Amounts: true, Words: []int{1},
 		Note: "Usage includes the page cache and, where measured, the start."}
-	guesses := r.Check.Judgement == trial.Pass && !r.work().greedy
+	guesses := r.Check.Judgement == trial.Pass && !r.work().greedy && !hadLittleData(r)
+	soak, _ := lastOf(r.Trials, func(t trial.Trial) bool { return t.Step.Soak() })
+	showsWarmCPU := r.Goal.Release != nil && soak.Step.Soak() && soak.Observation.Complete
+	if showsWarmCPU { // the verdict on a release does not count its start against the CPU request
+		t.Head[4] = "Used"
+		t.Note = "CPU is the mean of the warm service. Memory is the peak, with the page cache."
+	}
 	if guesses {
 		t.Head = append(t.Head, "Untested estimate")
 	}
@@ -105,6 +112,10 @@ func usageTable(r Run) (t document.Table, guessed string) {
 		underLoad := baseline.MostCoresUnderLoad(r.Trials, s.Container)
 		if math.IsNaN(cores) { // a kubelet seldom has a sample of the instant at which a Pod became Ready
 			cores = underLoad
+		}
+		warm := policy.UsedIn(r.Goal, soak, trial.Limit{Container: s.Container, Resource: trial.CPU})
+		if showsWarmCPU && warm > 0 {
+			cores = warm / 1000
 		}
 		var requests []string
 		for _, x := range []struct {

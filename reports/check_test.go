@@ -139,3 +139,17 @@ func TestAFailureIsWorthASearchOnlyNearALimit(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckWithAThrowawayDatabaseSuggestsNoLowerValues(t *testing.T) {
+	r := checkedRun()
+	r.Check = new(baseline.Conclude(baseline.Goal{Goal: r.Goal}, r.Trials, nil))
+	const lowers = "lowers the requests"
+	if text := string(render(t, verbose, r)); !strings.Contains(text, lowers) {
+		t.Fatalf("a check of oversized values does not suggest lower ones:\n%s", text)
+	}
+	r.Goal.Release = &trial.Release{Throwaway: []string{"deploy/db"}}
+	text := string(render(t, verbose, r))
+	if strings.Contains(text, lowers) || strings.Contains(text, "ESTIMATE") || !strings.Contains(text, "warm service") {
+		t.Errorf("a test with little data suggests lower values, or counts the CPU of the start:\n%s", text)
+	}
+}

@@ -172,6 +172,7 @@ func afterCheck(r Run) []document.Step {
 		return advice("find out why it grows before you ship this version")
 	case c.Judgement == trial.Pass && slices.ContainsFunc(r.Trials, r.exceedsRequest):
 		return r.tune("usage above a request is a risk on a full node", "raises the requests")
+	case c.Judgement == trial.Pass && hadLittleData(r):
 	case slices.ContainsFunc(c.Findings, func(f baseline.Finding) bool { return f.Rule == baseline.TooLarge && !f.OnlyLimit }):
 		return r.tune("usage is under half of the CPU or memory request", "lowers the requests")
 	case found(baseline.TooLarge) && c.Judgement == trial.Fail:

@@ -40,6 +40,9 @@ func releaseFacts(r Run) []string {
 	return facts
 }
 
+// hadLittleData reports whether the test has used a throwaway database, so that it can't lower a value.
+func hadLittleData(r Run) bool { return r.Goal.Release != nil && len(r.Goal.Release.Throwaway) > 0 }
+
 // throwawayFacts returns a sentence for the workloads that the test has brought along, and one for its Jobs.
 func throwawayFacts(release trial.Release) (sentences []string) {
 	if names := release.Throwaway; len(names) > 0 {
