@@ -200,13 +200,13 @@ stall: $(if $(PROGRAM),,build) ## Values: memory limits survive a stalled databa
 	  $(if $(VM),-vm) $(STALL)
 
 # Steps that have ended are kept in STATE/SERVICE: remove a folder to run its step again.
-NEW = $(or $(SERVICES),stock,cranes,wordpress,tracker,django,php-fpm)
+NEW = $(or $(SERVICES),stock,cranes,wordpress,tracker,django,php-fpm,redmine,mediawiki,redis-commander,uwsgi)
 first-limits: export PLIMSOLL_BIN = $(abspath $(or $(PROGRAM),bin/plimsoll))
-first-limits: $(if $(PROGRAM),,build) ## Values: a new service's memory limit survives locked tables; SERVICES=a,b; 1 hour
+first-limits: $(if $(PROGRAM),,build) ## Values: a new service's memory limit survives locked tables; SERVICES=a,b; 90 minutes
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
 	@$(call install_apps,mariadb postgresql redis $(subst $(comma), ,$(NEW)))
 	$(GO) test -count=1 -v -timeout 8h -run TestFirstLimits ./test/oracle/pods -args -stall=30s -services='$(NEW)' \
-	  -state='$(abspath $(or $(STATE),.cache/oracle/first-limits))' $(STALL)
+	  -state='$(abspath $(or $(STATE),.cache/oracle/first-limits))' -lanes=$(or $(LANES),1) $(STALL)
 
 # Steps that have ended are kept in .cache/oracle/compare/SERVICE: remove a folder to run its step again.
 compare: build ## Values: whose values survive five test cases, or DAYS=3,6: ours, KRR's or the VPA's; 2 hours

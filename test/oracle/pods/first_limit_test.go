@@ -39,7 +39,8 @@ func TestFirstLimits(t *testing.T) {
 	if len(all) == 0 {
 		t.Fatalf("-services: %q is not among those of AllNew in test/oracle/apps/catalog/stalled.go", *names)
 	}
-	together(t, 1, all, func(s catalog.Stalled) string { return s.Name }, func(t *testing.T, s catalog.Stalled) {
+	name := func(s catalog.Stalled) string { return s.Name }
+	together(t, *lanes, all, name, func(t *testing.T, s catalog.Stalled) {
 		site := newStallSite(t, start, s)
 		if site.due(t, tuneAsNew) {
 			must(t, os.RemoveAll(site.folder(lockTables))) // it was of other values

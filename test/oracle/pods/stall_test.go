@@ -19,7 +19,7 @@ import (
 var (
 	stallLength = flag.Duration("stall", 0, "how long a database waits")
 	withLowest  = flag.Bool("lowest", true, "false: TestStall leaves out \"tune --memory-limit lowest\"")
-	lanes       = flag.Int("lanes", 1, "how many services of TestStall, or tests of TestReleases, run side by side")
+	lanes       = flag.Int("lanes", 1, "how many services or tests of a proof run side by side")
 	visitsFirst = flag.Duration("before", 3*time.Minute, "how long a live Pod of TestStall has visitors before tune")
 	tuneFlags   = flag.String("tune-flags", "", "more flags for tune in a stall's test, such as --max-time=15m")
 )

@@ -53,7 +53,7 @@ func AllNew() []Stalled {
 		{Kind: "a JVM", App: products("cranes"), Table: "product", Heap: true, TLS: true},
 	}
 	for _, s := range AllStalled() {
-		if slices.Contains([]string{"tracker", "django", "php-fpm", "wordpress"}, s.Name) {
+		if s.Name != "lighttpd" { // it serves the same page as PHP-FPM and uWSGI
 			s.Restricted = s.Name == "django"
 			all = append(all, s)
 		}
