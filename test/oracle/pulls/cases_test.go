@@ -1,7 +1,12 @@
 package pulls
 
+import "slices"
+
 // cases are the pull requests of the proof. The name of each begins with its service.
-var cases = []pullRequest{
+var cases = slices.Concat(firstCases, laterCases)
+
+// firstCases are the half of the proof that was known while the code was written.
+var firstCases = []pullRequest{
 	{name: "nodejs-same-256mi", kind: unchanged, before: version{memory: "128Mi", limit: "256Mi"}, deployed: true},
 	{name: "nodejs-same-with", kind: unchanged, throwaway: true},
 	{name: "go-same-busy", kind: unchanged, neighbour: true},

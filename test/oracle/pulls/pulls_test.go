@@ -93,7 +93,7 @@ func chosenCases(t *testing.T) (chosen []pullRequest) {
 	for name := range strings.SplitSeq(*names, ",") {
 		i := slices.IndexFunc(cases, func(p pullRequest) bool { return p.name == name })
 		if i < 0 {
-			t.Fatalf("there is no case %q; test/oracle/pulls/cases_test.go lists the cases", name)
+			t.Fatalf("there is no case %q; test/oracle/pulls/*cases_test.go list the cases", name)
 		}
 		chosen = append(chosen, cases[i])
 	}

@@ -26,6 +26,13 @@ var services = []service{
 		name: "java", usual: version{cpu: "120m", options: "-XX:MaxRAMPercentage=60"},
 		optionsVariable: "JAVA_TOOL_OPTIONS",
 	},
+	{name: "fastify", usual: version{cpu: "130m", memory: "192Mi"}, optionsVariable: "NODE_OPTIONS"},
+	{name: "gohtml", usual: version{cpu: "80m", memory: "128Mi"}, optionsVariable: "GOMEMLIMIT"},
+	{name: "fastapi", usual: version{cpu: "110m"}, optionsVariable: "WEB_CONCURRENCY"},
+	{
+		name: "tomcat", usual: version{cpu: "150m", memory: "192Mi", options: "-XX:MaxRAMPercentage=50"},
+		optionsVariable: "JAVA_TOOL_OPTIONS",
+	},
 }
 
 // version is what a branch says of a service. An empty field changes nothing.

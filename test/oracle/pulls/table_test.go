@@ -15,15 +15,19 @@ type ended struct {
 	result
 }
 
-// tables returns a row for each case that has ended in the folder, and then the totals beside their targets.
+// tables returns a row for each case that has ended in the folder, and then the totals beside their targets: those
+// of all cases, and those of the later half.
 func tables(t *testing.T, folder string) string {
-	var all []ended
+	var all, later []ended
 	var text strings.Builder
 	text.WriteString("| pull request | exit code | time | highest load | words | first line | faults |\n")
 	text.WriteString("|---|---|---|---|---|---|---|\n")
 	for _, p := range cases {
 		if r := readResult(t, filepath.Join(folder, p.name)); r != nil {
 			all = append(all, ended{p, *r})
+			if slices.Contains(laterCases, p) {
+				later = append(later, ended{p, *r})
+			}
 			row := []string{r.FirstLine, strings.Join(p.faults(*r), "; ")}
 			for i := range row {
 				row[i] = strings.ReplaceAll(row[i], "|", `\|`)
@@ -33,6 +37,7 @@ func tables(t *testing.T, folder string) string {
 		}
 	}
 	fmt.Fprintf(&text, "\n%d of %d cases have ended.\n\n%s", len(all), len(cases), totals(all))
+	fmt.Fprintf(&text, "\nOf the later half, %d of %d have ended.\n\n%s", len(later), len(laterCases), totals(later))
 	return text.String()
 }
 

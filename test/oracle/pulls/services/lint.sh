@@ -6,22 +6,37 @@ services=test/oracle/pulls/services
 work=.cache/lint/pulls
 mkdir -p $work
 
-# has installs a program as test/need.sh does, and reports whether the program is there.
-has() {
-  if test/need.sh "$@"; then return 0; fi
+# installs runs a script that installs something, and reports whether it did.
+installs() {
+  if "$@"; then return 0; fi
   if [ "${CI:-}" = true ]; then exit 1; fi
   return 1
 }
 
+# has installs a program as test/need.sh does, and reports whether the program is there.
+has() {
+  installs test/need.sh "$@"
+}
+
 if has npx npm; then
-  npx --yes --loglevel=error eslint@8.57.1 -c test/oracle/starters/.eslintrc.json $services/nodejs
-  cp $services/nodejs/{package.json,server.js} $work
-  npm install --prefix $work --include=dev --ignore-scripts --no-audit --no-fund --loglevel=error >/dev/null
-  (cd $work && npx tsc --allowJs --checkJs --noEmit --strict --skipLibCheck --target es2022 --module node16 server.js)
+  for service in nodejs fastify; do
+    npx --yes --loglevel=error eslint@8.57.1 -c test/oracle/starters/.eslintrc.json $services/$service
+    own=$work/$service
+    mkdir -p $own
+    cp $services/$service/{package.json,server.js} $own
+    npm install --prefix $own --include=dev --ignore-scripts --no-audit --no-fund --loglevel=error >/dev/null
+    (cd $own && npx tsc --allowJs --checkJs --noEmit --strict --skipLibCheck --target es2022 --module node16 server.js)
+  done
 fi
 if has /usr/bin/mypy mypy && has /usr/bin/flask python3-flask; then
   /usr/bin/mypy --strict --no-error-summary --cache-dir $work/mypy $services/python/stock.py
 fi
+if has /usr/bin/mypy mypy && installs $services/fastapi/install.sh; then
+  /usr/bin/mypy --strict --no-error-summary --cache-dir $work/mypy $services/fastapi/shop.py
+fi
 if has javac default-jdk-headless; then
   javac -Xlint:all -Werror -d $work $services/java/Stock.java
+fi
+if installs $services/tomcat/install.sh; then
+  javac -Xlint:all -Werror -cp '.cache/oracle/stock-tomcat/lib/*' -d $work $services/tomcat/Shop.java
 fi

@@ -1,0 +1,3 @@
+#!/bin/sh
+own=/.cache/oracle/stock-tomcat
+exec java -cp "$own/classes:$own/lib/*" Shop
