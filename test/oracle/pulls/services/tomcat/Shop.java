@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.catalina.Context;
 import org.apache.catalina.LifecycleException;
+import org.apache.catalina.Wrapper;
 import org.apache.catalina.startup.Tomcat;
 
 /** A stock API on embedded Tomcat. RELEASE chooses what a pull request changed: see ../README.md. */
@@ -80,9 +81,9 @@ final class Shop extends HttpServlet {
         tomcat.setPort(Integer.parseInt(System.getenv("PORT")));
         tomcat.getConnector().setProperty("address", System.getenv().getOrDefault("ADDRESS", "0.0.0.0"));
         Context context = tomcat.addContext("", null);
-        Tomcat.addServlet(context, "shop", new Shop());
-        context.addServletMappingDecoded("/healthz", "shop");
-        context.addServletMappingDecoded("/products/*", "shop");
+        Wrapper servlet = Tomcat.addServlet(context, "shop", new Shop());
+        servlet.addMapping("/healthz");
+        servlet.addMapping("/products/*");
         if (RELEASE.equals("export")) {
             Executors.newScheduledThreadPool(1).scheduleWithFixedDelay(Shop::exportPrices, 5, 5, TimeUnit.SECONDS);
         }
