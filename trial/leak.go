@@ -116,12 +116,16 @@ func (c course) paceOf(u Unsettled, lasts time.Duration) (_ Unsettled, recent fl
 	lastMinute := pace(time.Minute.Hours(), 0)
 	first := pace(span, span*2/3)
 	last := pace(span/3, 0)
-	slowest := min(first, pace(span*2/3, span/3), last, lastMinute)
+	middle := pace(span*2/3, span/3)
+	whole := pace(span, 0)
+	keepsPace := whole > 0 && min(first, middle, last, lastMinute) >= slowestPart*whole && last >= keptPace*first
 	u.Level = floor.values[len(floor.values)-1]
-	u.PerHour = pace(span, 0)
-	u.Steady = c.hours() >= (lasts-2*leakBlock).Hours() && u.PerHour > 0 &&
-		slowest >= slowestPart*u.PerHour && last >= keptPace*first
-	return u, max(lastMinute, min(u.PerHour, pace(leastSpan.Hours(), 0)))
+	u.PerHour = whole
+	if !keepsPace { // one step, as when a thread starts, must not pass for growth that excuses a leak
+		u.PerHour = median([]float64{first, middle, last})
+	}
+	u.Steady = c.hours() >= (lasts-2*leakBlock).Hours() && keepsPace
+	return u, max(lastMinute, min(whole, pace(leastSpan.Hours(), 0)))
 }
 
 // lowestOfBlocks returns the lowest sample of each leakBlock, counted from the end of the course.
