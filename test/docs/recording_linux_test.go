@@ -65,7 +65,7 @@ var (
 	heading       = regexp.MustCompile(`\A## (.*)`)
 )
 
-// writeComment replaces the quoted comment of the page. The heading becomes bold text, so that the page gets no section.
+// writeComment replaces the quoted comment of the page. The heading becomes bold text, to add no section.
 func writeComment(t *testing.T, page, comment string) {
 	text, err := os.ReadFile(page)
 	must(t, err)
