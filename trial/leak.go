@@ -51,9 +51,20 @@ func (g Goal) leakingPace(u Unsettled) float64 {
 	return max(LeastLeak, withinADay, float64(g.Tuning.Check.AcceptedGrowth))
 }
 
+// LeaksIn returns the leaks that a running trial has shown so far, if its step looks for leaks.
+func LeaksIn(goal Goal, step Step, soFar Observation) []Unsettled {
+	if !step.looksForLeaks() {
+		return nil
+	}
+	return slices.DeleteFunc(UnsettledIn(goal, step, soFar), func(u Unsettled) bool { return !goal.IsLeak(u) })
+}
+
 // watchForLeak returns the growth of the container at index i, and whether a longer trial may yet show a leak.
 func watchForLeak(goal Goal, step Step, o Observation, i int) (_ Unsettled, mayLeak bool) {
 	c := o.Containers[i]
+	if at := slices.IndexFunc(o.Leaks, func(u Unsettled) bool { return u.Container == c.Container }); at >= 0 {
+		return o.Leaks[at], true
+	}
 	from, to := constantPart(step.Load(goal.Scenario(step.Scenario)), step.Settle != nil)
 	lasts := LeakAfter
 	if slices.ContainsFunc(o.Kills, func(k Kill) bool { return k.Container == c.Container }) {

@@ -20,6 +20,8 @@ type Observation struct {
 	Complete bool          `json:"complete"`
 	// Settled: the trial might have gone on, and ended because the service had settled.
 	Settled bool `json:"settled,omitempty"`
+	// Leaks are those for which the trial was ended. They are kept, so that a last sample can't undo the reason.
+	Leaks []Unsettled `json:"leaks,omitempty"`
 	// Job is nil for a service.
 	Job *JobRun `json:"job,omitempty"`
 	// Stopped says why the trial ended early.

@@ -53,6 +53,8 @@ type activeTrial struct {
 	goesOn          string
 	looked          time.Duration
 	enough, settled bool
+	// leaks are those for which the load was ended.
+	leaks []trial.Unsettled
 	// stall is nil until a stall was asked to begin.
 	stall *trial.StallRun
 }
@@ -122,12 +124,13 @@ func (t *activeTrial) hasLasted(ctx context.Context, at time.Duration) bool {
 		return false
 	}
 	o := t.soFar()
-	if series := t.watch.Series(); slices.ContainsFunc(series, func(s observer.Series) bool { return s.Every > 0 }) {
-		o.Seconds = t.filled(series) // the live rows repeat a sample until the next one comes
-	}
+	o.Seconds = t.filled(t.watch.Series()) // the live rows repeat a sample until the next one comes
 	o.Programs = programs(t.step, t.watch.Series(), t.ready, maps.Clone(t.Heaps))
 	t.goesOn, t.settled = trial.GoesOn(t.Goal, t.step, o)
 	t.looked, t.enough = at, t.goesOn == ""
+	if t.enough {
+		t.leaks = trial.LeaksIn(t.Goal, t.step, o)
+	}
 	return t.enough
 }
 
@@ -298,6 +301,7 @@ func (t *activeTrial) addLoad(o *trial.Observation) {
 	o.Start = t.result.Started
 	o.Window = t.result.Window
 	o.Complete, o.Settled = t.result.Complete || t.enough, t.settled
+	o.Leaks = t.leaks
 	if !t.result.Uncounted {
 		o.Load = LoadOf(*t.result, t.Goal.SLOs[t.step.Scenario])
 		t.addRare(o.Load)
