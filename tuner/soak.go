@@ -97,6 +97,9 @@ func (s *search) soak() (step trial.Step, open bool) {
 	step.Settings, step.Whole = settings, true
 	switch fits := s.fitsBudget(step, false); {
 	case k.growing && k.leak == nil && fits && s.hasMoreTime(k.last):
+		if s.goal.FollowsCheck && k.last == s.firstPass { // the check has found that soak's values too low
+			return s.afterLastSoak(step), true
+		}
 		step = k.last.Step
 		step.Times, step.Reason = 0, "the last soak ended before the service had settled: once more, with more time"
 		return step, true

@@ -28,6 +28,8 @@ func (r *run) tryAdvice(ctx context.Context, result *trial.Result) error {
 	case len(all) == 0:
 	case b.Follow == nil:
 		withhold(all, result, "Tune without --live to test another value on a copy")
+	case r.goal().FollowsCheck:
+		withhold(all, result, "Run tune to test another value")
 	case left < 0:
 		withhold(all, result, "There was no time left to test another value: raise --max-time")
 	default:

@@ -202,6 +202,36 @@ func TestASearchGoesOnFromTheSoakOfACheck(t *testing.T) {
 	}
 }
 
+func TestASearchRepeatsNoSoakAtValuesThatAreTooLow(t *testing.T) {
+	after := healthyVersion(t, hasHeap(1024), leaksBy(600, 15))
+	checked, _ := checkBeside(t, healthyVersion(t), after, 1)
+	after.goal.Tuning.RaiseOnly = true
+	after.goal.FollowsCheck = true
+	first := tuner.FromCheck(after.goal, checked)
+	first[0].Observation.Seconds = first[0].Observation.Seconds[:60] // the cache still fills
+	r := after.runner(3)
+	trials, last, err := tuner.Search(t.Context(), after.goal, first, r, r.Elapsed,
+		func(trial.Trial) error { return nil })
+	if err != nil || !last.Result.Verified {
+		t.Fatalf("%v: %s", err, last.Reason)
+	}
+	for _, done := range trials[1:] {
+		if limit := done.Step.Settings[0].MemoryLimit; limit < scenarios.GiB {
+			t.Errorf("trial %d had a limit of %v: %s", done.Number, limit, done.Step.Reason)
+		}
+	}
+}
+
+func TestALastSampleDoesNotUndoALeak(t *testing.T) {
+	v := healthyVersion(t, leaksBy(100, 0))
+	trials, _ := checkBeside(t, healthyVersion(t), v, 1)
+	soak := trials[0]
+	soak.Observation.Seconds = soak.Observation.Seconds[:len(soak.Observation.Seconds)-30]
+	if u := trial.GrowthAtEnd(v.goal, soak.Step, soak.Observation, 0); !v.goal.IsLeak(u) {
+		t.Errorf("the soak was ended for a leak, but %s", u)
+	}
+}
+
 func TestASearchStopsOnALeak(t *testing.T) {
 	for perHour, within := range map[float64]time.Duration{100: 13 * time.Minute, 2048: 13 * time.Minute} {
 		v := healthyVersion(t, leaksBy(perHour, 0))
