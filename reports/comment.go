@@ -102,9 +102,9 @@ func wrongReplies(r Run) string {
 
 // commentNotes returns the sentences that follow the table, the most important first.
 func commentNotes(r Run) (notes []string) {
-	add := func(before, text, after string) {
+	add := func(before, text string) {
 		if text != "" {
-			notes = append(notes, before+firstWords(text, causeWords)+"."+after)
+			notes = append(notes, strings.Replace(before+firstWords(text, causeWords)+".", " ….", " …", 1))
 		}
 	}
 	first := func(matches func(baseline.Finding) bool) string {
@@ -112,16 +112,16 @@ func commentNotes(r Run) (notes []string) {
 		return f.Text
 	}
 	change := changeOf(r)
-	add("This pull request changes its own test: ", units.FirstOf(change.ChangedKeys, 5), "")
+	add("This pull request changes its own test: ", units.FirstOf(change.ChangedKeys, 5))
 	if r.Check.FailsBy(baseline.Growth) {
 		notes = append(notes, leakAdvice)
 	}
-	add("No values were found: ", change.WhyNoDiff, "")
-	add("It was judged alone, because the version before could not be measured: ", change.WhyAlone, "")
-	add("Both versions have this risk: ", first(func(f baseline.Finding) bool { return f.Shared }), "")
+	add("No values were found: ", change.WhyNoDiff)
+	add("It was judged alone, because the version before could not be measured: ", change.WhyAlone)
+	add("Both versions have this risk: ", first(func(f baseline.Finding) bool { return f.Shared }))
 	add("Watch this: ", first(func(f baseline.Finding) bool {
 		return f.Rule == baseline.Growth && !f.Error && !f.Shared
-	}), "")
+	}))
 	return notes
 }
 
