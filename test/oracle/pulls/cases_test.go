@@ -23,7 +23,10 @@ var firstCases = []pullRequest{
 
 	{name: "nodejs-leak-1kb", kind: leak, after: version{release: "leak-1kb"}, deployed: true, says: `leak`},
 	{name: "java-leak-100mi", kind: leak, after: version{release: "leak-100mi"}, says: `leak`},
-	{name: "python-cpu-250", kind: tooLarge, after: version{release: "cpu-250"}, says: `CPU request`},
+	{
+		name: "python-cpu-250", kind: tooLarge, before: version{cpu: "100m"}, after: version{release: "cpu-250"},
+		says: `CPU request`,
+	},
 	{name: "go-kill", kind: tooLarge, after: version{release: "kill"}, says: `killed`},
 	{name: "java-heap", kind: tooLarge, after: version{options: "-Xmx1g"}, says: `heap`},
 	{name: "nodejs-errors", kind: onlyErrors, after: version{release: "errors"}, says: `error|500`},

@@ -29,7 +29,7 @@ var (
 	// leakedBytes is the size of the record that each request leaves behind for ever.
 	leakedBytes = map[string]int{"leak-100mi": 570, "leak-1kb": 1000, "leak-2gi": 11900}
 	// hashRounds is the rounds of hashing with which each request's API key is checked.
-	hashRounds = map[string]int{"cpu-130": 600, "cpu-250": 3000}
+	hashRounds = map[string]int{"cpu-130": 1500, "cpu-250": 7500}
 )
 
 type product struct {

@@ -12,7 +12,7 @@ RELEASE: str = os.environ.get("RELEASE", "none")
 # The size of the record that each request leaves behind for ever.
 LEAKED_BYTES: dict[str, int] = {"leak-100mi": 495, "leak-1kb": 940, "leak-2gi": 11880}
 # The rounds of hashing with which each request's API key is checked.
-HASH_ROUNDS: dict[str, int] = {"cpu-130": 490, "cpu-250": 2450}
+HASH_ROUNDS: dict[str, int] = {"cpu-130": 1140, "cpu-250": 5700}
 # Each of the two workers has a cache of its own.
 CACHE_ENTRIES: int = 1500
 CACHE_ENTRY_BYTES: int = 8000
