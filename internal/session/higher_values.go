@@ -26,6 +26,9 @@ func (c *check) findHigherValues(ctx context.Context, r *run, report *reports.Ru
 	if tested.File.Tuning.QoS == scenarios.Burstable { // the default, which would add a CPU limit
 		tested.File.Tuning.QoS = scenarios.Keep
 	}
+	if report.Check.LacksOnlyCPU(r.goal(), report.Trials) {
+		tested.File.Tuning.Memory = false
+	}
 	if !c.hasOwnTime {
 		tested.File.Tuning.MaxTime = min(tested.File.Tuning.MaxTime, searchTime)
 	}

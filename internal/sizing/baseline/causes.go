@@ -107,6 +107,16 @@ func (c Check) NeedsHigherValues(trials []trial.Trial) bool {
 	return c.FailsBy(TooSmall) || (c.FailsBy(Failed) && slices.ContainsFunc(trials, hitALimit))
 }
 
+// LacksOnlyCPU reports whether CPU requests that are too low are all that has failed the check. A search then has no
+// reason to wait until memory has settled.
+func (c Check) LacksOnlyCPU(g trial.Goal, trials []trial.Trial) bool {
+	misfits := policy.Misfits(g, trials)
+	return !slices.ContainsFunc(c.Findings, func(f Finding) bool {
+		isOfCPU := func(m policy.Misfit) bool { return m.Resource == trial.CPU && m.Why == f.Text }
+		return f.Error && f.Rule != Regression && !slices.ContainsFunc(misfits, isOfCPU)
+	})
+}
+
 // AddFailedSearch says why the search that followed the failed check has confirmed no values. If that search has found
 // a leak, the leak becomes the cause of the failure.
 func (c *Check) AddFailedSearch(r trial.Result) {

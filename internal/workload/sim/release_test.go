@@ -146,7 +146,8 @@ func TestAReleaseAnswersForWhatItChanges(t *testing.T) {
 			after: both(repliesIn(300*time.Millisecond), leaksBy(200, 0)), fails: baseline.Growth, shared: "p99"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			trials, check := checkBeside(t, healthyVersion(t, c.before), healthyVersion(t, c.after), 1)
+			after := healthyVersion(t, c.after)
+			trials, check := checkBeside(t, healthyVersion(t, c.before), after, 1)
 			if (c.fails == "") != (check.Judgement == trial.Pass) || (c.fails != "" && !check.FailsBy(c.fails)) {
 				t.Errorf("%s after %d trials: %s", check.Judgement, len(trials), check.Why)
 			}
@@ -163,6 +164,9 @@ func TestAReleaseAnswersForWhatItChanges(t *testing.T) {
 			}
 			if got := check.NeedsHigherValues(trials); got != c.searches {
 				t.Errorf("a search follows: %v", got)
+			}
+			if c.searches && check.LacksOnlyCPU(after.goal, trials) != strings.Contains(check.Why, "CPU request") {
+				t.Errorf("the search takes the wrong resources after: %s", check.Why)
 			}
 		})
 	}
