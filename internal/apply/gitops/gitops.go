@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -30,6 +31,8 @@ type Config struct {
 	Namespace string
 	Allow     []string
 	DryRun    bool
+	// DiffFolder is put before each path in the diff of a dry run.
+	DiffFolder string
 
 	PullRequest bool
 	// Base is the branch to merge into; empty: the default branch of Remote.
@@ -268,6 +271,9 @@ func (c Config) edit(ctx context.Context, r change) error {
 		c.recordInCheckout(r.records())
 		return nil
 	case c.DryRun:
+		for i, file := range e.Files {
+			e.Files[i].Path = filepath.ToSlash(filepath.Join(c.DiffFolder, file.Path))
+		}
 		_, err = io.WriteString(c.Out, e.Diff())
 		c.Say("No file was changed, because of --dry-run.")
 		return err

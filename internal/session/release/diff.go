@@ -3,10 +3,13 @@ package release
 import (
 	"context"
 	"errors"
+	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/apply"
 	"github.com/plimsoll/plimsoll/internal/apply/gitops"
+	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/input"
 )
 
@@ -21,6 +24,7 @@ func (c Config) Diff(ctx context.Context, source, report string, lookupEnv func(
 	if to.Path = source; source == "" || source == input.Stdin {
 		to.Path = "."
 	}
+	to.DiffFolder = folderOutsideGit(to.Path)
 	if err := gitops.Apply(ctx, to, []string{report}); err != nil {
 		return "", err
 	}
@@ -28,4 +32,18 @@ func (c Config) Diff(ctx context.Context, source, report string, lookupEnv func(
 		return "", errors.New("a search has passed at today's values")
 	}
 	return diff.String(), nil
+}
+
+// folderOutsideGit returns the way from the working folder to the folder of path, so that a diff applies where the user
+// stands. It returns "" in a Git checkout, whose diffs begin at its top, and for a path outside the working folder.
+func folderOutsideGit(path string) string {
+	path, err := filepath.Abs(path)
+	if err != nil || sources.IsInCheckout(path) {
+		return ""
+	}
+	here, _ := os.Getwd() // without it, Rel fails
+	if folder, err := filepath.Rel(here, sources.RootOf(path)); err == nil && filepath.IsLocal(folder) {
+		return folder
+	}
+	return ""
 }
