@@ -200,7 +200,8 @@ stall: $(if $(PROGRAM),,build) ## Values: memory limits survive a stalled databa
 	  $(if $(VM),-vm) $(STALL)
 
 # Steps that have ended are kept in STATE/SERVICE: remove a folder to run its step again.
-NEW = $(or $(SERVICES),stock,cranes,wordpress,tracker,django,php-fpm,redmine,mediawiki,redis-commander,uwsgi)
+TEN_SERVICES = stock,cranes,wordpress,tracker,django,php-fpm,redmine,mediawiki,redis-commander,uwsgi
+NEW = $(or $(SERVICES),$(TEN_SERVICES))
 first-limits: export PLIMSOLL_BIN = $(abspath $(or $(PROGRAM),bin/plimsoll))
 first-limits: $(if $(PROGRAM),,build) ## Values: a new service's memory limit survives locked tables; SERVICES=a,b; 90 minutes
 	@if [ -z "$$PLIMSOLL_CLUSTER" ]; then $(MAKE) cluster-needs; fi
