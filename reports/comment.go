@@ -129,6 +129,10 @@ func commentNotes(r Run) (notes []string) {
 func commentTable(r Run) document.Table {
 	all := r.Check.Differences
 	isCompared := len(all) > 0
+	if used := changeOf(r).MemoryBefore; used > 0 && !isCompared { // the load has ended too early for other figures
+		row := []string{"memory", units.Memory(used), "ran out"}
+		return document.Table{Head: []string{"", "Before", "After"}, Rows: [][]string{row}, Amounts: true}
+	}
 	if !isCompared {
 		all = baseline.Figures(r.Trials)
 	}

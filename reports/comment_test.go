@@ -48,6 +48,13 @@ func TestTheFirstLineOfACommentHasTheVerdictAndItsCause(t *testing.T) {
 	}
 }
 
+func TestACommentOnAKillHasATable(t *testing.T) {
+	c := baseline.Check{Judgement: trial.Fail, Change: &baseline.ChangeFacts{MemoryBefore: 72 << 20}}
+	if got := commentOn(t, c); !strings.Contains(got, "| memory | 72Mi | ran out |") {
+		t.Error(got)
+	}
+}
+
 func TestACommentStaysShortAndKeepsItsDiff(t *testing.T) {
 	const diff = "--- a/web.yaml\n+++ b/web.yaml\n   /app/start <a>\n ````\n"
 	long := strings.Repeat("word ", 500)

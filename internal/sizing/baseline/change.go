@@ -4,6 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // ChangeFacts are what a check knows of a release, or of a pull request, besides its findings.
@@ -16,6 +21,8 @@ type ChangeFacts struct {
 	SideBySide bool `json:"side_by_side,omitempty"`
 	// Growth has an entry for each container whose memory was watched for a leak.
 	Growth []MemoryGrowth `json:"growth,omitempty"`
+	// MemoryBefore is the working set of the version before, under the load in which this version ran out of memory.
+	MemoryBefore scenarios.Bytes `json:"memory_before_bytes,omitempty"`
 	// ChangedKeys are the keys of the scenario file that differ from those of the version before.
 	ChangedKeys []string `json:"changed_scenario_keys,omitempty"`
 	// Diff gives the manifests the values with which this version has passed. WhyNoDiff says why a search found none.
@@ -38,6 +45,17 @@ func (g Goal) judgesChange() bool { return g.Versus != "" }
 
 // hasStoredBaseline reports whether the check compares with an earlier run, whose trials decide how long its own are.
 func (g Goal) hasStoredBaseline() bool { return g.Baseline != nil && !g.judgesChange() }
+
+// memoryBefore returns what the version before used in the first trial in which only this version ran out of memory. It
+// returns 0 without such a trial.
+func (g Goal) memoryBefore(trials []trial.Trial) scenarios.Bytes {
+	t, ranOut := lists.Find(trials, ranOutOfMemory)
+	before, found := g.counterpart(t)
+	if !ranOut || !found || isFinal(before) {
+		return 0
+	}
+	return scenarios.Bytes(policy.UsedIn(g.Goal, before, *t.Verdict.Culprit))
+}
 
 // share adds a risk that the version before has too. Such a risk never fails a check.
 func (c *Check) share(f Finding) {

@@ -40,7 +40,7 @@ func (loaded) conclude(g Goal, all []trial.Trial, stopped error) Check {
 			units.Count(len(trials), "trial"))
 	}
 	if growth := c.findLeaks(g, all); g.Release != nil || g.judgesChange() || g.BaselineFollows {
-		c.Change = &ChangeFacts{Versus: g.Versus, Growth: growth}
+		c.Change = &ChangeFacts{Versus: g.Versus, Growth: growth, MemoryBefore: g.memoryBefore(all)}
 	}
 	c.findMisfits(g, all)
 	c.findGrowth(trials)

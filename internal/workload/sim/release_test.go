@@ -165,6 +165,9 @@ func TestAReleaseAnswersForWhatItChanges(t *testing.T) {
 			if got := check.NeedsHigherValues(trials); got != c.searches {
 				t.Errorf("a search follows: %v", got)
 			}
+			if (check.Change.MemoryBefore > 0) != (name == "a kill") {
+				t.Errorf("the memory before a kill is %v", check.Change.MemoryBefore)
+			}
 			if c.searches && check.LacksOnlyCPU(after.goal, trials) != strings.Contains(check.Why, "CPU request") {
 				t.Errorf("the search takes the wrong resources after: %s", check.Why)
 			}
