@@ -122,11 +122,14 @@ func GoesOn(goal Goal, step Step, soFar Observation) (why string, settled bool) 
 func (u Unsettled) Outgrows(goal Goal, step Step) bool {
 	l := Limit{u.Container, Memory}
 	limit := step.Settings.Limit(l)
+	var filled float64 // a full heap can't grow, so it has no headroom
 	if u.LiveData {
 		limit = int64(u.Limit)
+	} else if heap, known := goal.HeapOf(u.Container); known && slices.Contains(step.FullHeaps, u.Container) {
+		filled = min(u.Level, float64(heap.Ceiling(scenarios.Bytes(limit))))
 	}
 	return u.Metric == metric.MemoryUse && u.Steady && step.sizes() && goal.mayGrow(step.Settings, l) && limit > 0 &&
-		u.Level*(1+goal.Tuning.Headroom.Memory/2) > float64(limit)
+		u.Level+(u.Level-filled)*goal.Tuning.Headroom.Memory/2 > float64(limit)
 }
 
 // IsNewLeak is true if memory grows steadily, faster than a baseline allows, and after more time than a service needs to warm up.

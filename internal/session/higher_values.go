@@ -14,7 +14,7 @@ import (
 )
 
 // searchTime limits the search that follows a check, unless the user has given a time. It includes the check's soak.
-const searchTime = 15 * time.Minute
+const searchTime = 17 * time.Minute
 
 // findHigherValues goes on from the trials of a failed check to the values with which the release passes, and gives the
 // report their diff. The search is a run of its own, which apply can read. The tested version has to be closed. An
