@@ -265,6 +265,11 @@ func TestFirstScreen(t *testing.T) {
 			t.Errorf("%s ends at %.0f pixels, or is missing", part, bottom)
 		}
 	}
+	const unseen = `[...document.querySelectorAll(".drawing polyline")]
+		.filter((line) => getComputedStyle(line).stroke === "none").map((line) => line.className.baseVal)`
+	if classes := eval[[]string](t, p, unseen); len(classes) > 0 {
+		t.Errorf("these lines have no colour: %q", classes)
+	}
 }
 
 func TestHostileTextStaysText(t *testing.T) {
