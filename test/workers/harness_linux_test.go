@@ -2,11 +2,12 @@ package workers
 
 import (
 	"context"
-	"fmt"
 	"net"
 	"os"
 	"os/exec"
+	"strconv"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -50,11 +51,22 @@ func start(t *testing.T, env []string, words ...string) {
 	})
 }
 
+// portsTried counts the ports that freePort has tried, so that no two tests get the same port.
+var portsTried atomic.Int32
+
+// freePort returns a port that nothing listens on. The port is below the range from which the kernel picks, because the
+// kernel could give a port of that range to another test before the broker has started.
 func freePort(t *testing.T) string {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
-	must(t, l.Close())
-	return fmt.Sprint(l.Addr().(*net.TCPAddr).Port)
+	const first, count = 20000, 10000
+	for range count {
+		port := strconv.Itoa(first + (os.Getpid()*100+int(portsTried.Add(1)))%count)
+		if l, err := net.Listen("tcp", "127.0.0.1:"+port); err == nil {
+			must(t, l.Close())
+			return port
+		}
+	}
+	t.Fatalf("no port from %d to %d is free", first, first+count-1)
+	return ""
 }
 
 func awaitPort(t *testing.T, port string) (address string) {
