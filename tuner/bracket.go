@@ -18,7 +18,7 @@ const (
 	// aboveHeld is tried first if the working set is far above what the container holds: the rest may be files that it read once.
 	aboveHeld = 1.06
 	// farBelow is the share of throttled periods from which a CPU limit that failed is far below the need.
-	farBelow = 0.3
+	farBelow = 0.2
 	// The need for CPU mostly lies between these multiples of the usage.
 	leastOfUsage, mostOfUsage = 1.05, 2.2
 )
@@ -99,10 +99,10 @@ func (b *bracket) record(t *trial.Trial) {
 // next is the value to try next: a step down, the middle, or an end that is only a guess; 0 if the limit is known within ratio.
 func (b *bracket) next(ratio float64) int64 {
 	middle := b.roundUp(math.Sqrt(float64(b.low) * float64(b.high)))
-	if b.throttled > 0 { // a value that is only a little higher would fail too
-		far := float64(b.low) * coarseRatio
+	if b.throttled > 0 { // a value that is only a little higher would fail too, the more so the more was throttled
+		far := float64(b.low) * max(coarseRatio, 1+b.throttled)
 		if b.passed != nil {
-			far = min(far, float64(b.high)/ratio)
+			far = min(float64(b.low)*coarseRatio, float64(b.high)/ratio)
 		}
 		if value := b.roundUp(far); value < b.high || b.passed == nil {
 			middle = max(middle, value)
