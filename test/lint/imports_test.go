@@ -41,7 +41,7 @@ var mayImport = map[string][]string{
 	"display/redact":        {"scenarios"},
 	"display/units":         {"scenarios"},
 	"trial":                 {"scenarios", "display/units", "trial/metric"},
-	"sizing/policy":         {"scenarios", "display/units", "trial"},
+	"sizing/policy":         {"scenarios", "display/units", "trial", "sizing/runtimes"},
 	"tuner":                 {"sizing/policy", "scenarios", "display/units", "trial", "trial/metric"},
 	"sizing/baseline":       {"sizing/policy", "scenarios", "display/units", "trial", "trial/metric"},
 	"sizing/runtimes":       {"scenarios", "display/units", "trial"},

@@ -19,7 +19,7 @@ func (c Config) Diff(ctx context.Context, source, report string, lookupEnv func(
 ) (string, error) {
 	var diff strings.Builder
 	to := gitops.Config{SetFlags: c.SetFlags, DryRun: true, LookupEnv: lookupEnv, Out: &diff, Say: func(string) {}}
-	// The search has given each heap the room that it measured, which may be less than apply's rule of thumb asks for.
+	// A limit that stays has the room that the search measured, which may be less than apply's rule of thumb asks for.
 	to.Allow = []string{apply.AllowHeap}
 	if to.Path = source; source == "" || source == input.Stdin {
 		to.Path = "."

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"sort"
 
+	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -106,7 +107,24 @@ func (c container) testedHeapNeeds(others []need) []need {
 	limit = max(limit, forData.Amount)
 	forFullHeap := c.roomForFullHeap(limit)
 	limit = max(limit, forFullHeap.Amount)
-	return []need{forData, forFullHeap, c.roomBesideProductionsHeap(limit)}
+	return []need{forData, forFullHeap, c.roomBesideFixedHeap(limit), c.roomBesideProductionsHeap(limit)}
+}
+
+// roomBesideFixedHeap returns the lowest memory limit of which a fixed heap takes so small a share that neither compat
+// nor apply objects to the limit. That share is a rule of thumb, so it raises only a limit that is new or rises anyway.
+// The function returns the zero value if limitSoFar is already high enough.
+func (c container) roomBesideFixedHeap(limitSoFar int64) need {
+	heap := c.Ceiling(limitSoFar)
+	limit := min(c.roundUp(heap/runtimes.MaxHeapShare), c.Max)
+	if c.heapFollowsLimit() || limit <= limitSoFar {
+		return need{}
+	}
+	why := fmt.Sprintf("a heap of %s (%s) should take at most %.0f%% of the limit",
+		c.text(heap), c.Heap.Source, 100*runtimes.MaxHeapShare)
+	if today := c.todaysLimit(); limitSoFar <= today && today < limit {
+		return aboveToday(why)
+	}
+	return exactly(trial.FromHeap, limit, "%s", why)
 }
 
 // heapForTestedData returns the lowest memory limit whose heap is large enough for the data that the program held in

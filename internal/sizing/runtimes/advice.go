@@ -14,6 +14,9 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
+// MaxHeapShare is the share of a memory limit up to which no fixed heap gets a warning.
+const MaxHeapShare = 0.85
+
 // Advise compares the environment and command line of a container with its derived limits. It says nothing of a setting that is
 // missing: a Go module from 1.25 and the JVM from 10 on read the limits themselves.
 func Advise(c trial.ContainerSettings, env map[string]string, command []string) []trial.RuntimeAdvice {
@@ -128,7 +131,7 @@ func (a *adviser) javaMemory() {
 	// arguments.cpp).
 	small := func(percentage float64) bool { return a.memory*percentage/100 < 1.3*96*float64(scenarios.MiB) }
 	first := last(options, "-Xms")
-	if heap, ok := sizeIn(first); ok && heap > 0.85*a.memory {
+	if heap, ok := sizeIn(first); ok && heap > MaxHeapShare*a.memory {
 		a.add("-Xms", first, "", "the heap is never smaller than this, which leaves too little of the memory limit of %s")
 	}
 	if size := last(options, "-Xmx", "-XX:MaxHeapSize="); size != "" {
@@ -136,7 +139,7 @@ func (a *adviser) javaMemory() {
 		if small(50) {
 			suggest = "" // the JVM then takes half
 		}
-		if heap, ok := sizeIn(size); ok && heap > 0.85*a.memory {
+		if heap, ok := sizeIn(size); ok && heap > MaxHeapShare*a.memory {
 			a.add("-Xmx", size, suggest, "the JVM needs memory besides the heap, and together they may exceed the memory limit of %s; "+
 				"a share of the limit would follow it")
 		}
