@@ -62,7 +62,7 @@ func addCheck(d *document.Document, r Run) {
 		d.Detail(document.Section{Title: "Usage", Tables: []document.Table{usage}})
 	}
 	d.Detail(document.Section{Title: "How far to trust it", Lines: sentences(slices.DeleteFunc(slices.Clone(c.Notes), func(note string) bool { return slices.Contains(r.Warnings, note) }))})
-	d.Detail(document.Section{Title: "More than twice the usage", Lines: spare})
+	d.Detail(document.Section{Title: "Requests and limits above twice the usage", Lines: spare})
 	if guessed != "" && r.Next != nil && assumed(r) == "" {
 		d.Detail(document.Section{Title: "YAML", Code: []document.Code{{Label: "A guess from what it used; not tested", Text: guessed}}})
 	}

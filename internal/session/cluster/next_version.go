@@ -76,13 +76,17 @@ func (b *planLines) version(v *kube.VersionPlan) {
 }
 
 // versionBefore adds that a second copy runs the version of the target branch, or else the deployed version.
-func (b *planLines) versionBefore(ofBranch bool) {
+// brings is true if the test brings workloads or Jobs along.
+func (b *planLines) versionBefore(ofBranch, brings bool) {
 	name := "the deployed version"
 	if ofBranch {
 		name = "the version of the target branch"
 	}
 	b.line("compares", "with a second copy that runs %s; --before none leaves it out", name)
-	b.line("", "both copies get this load, so a shared dependency gets up to twice as much")
+	if brings {
+		b.line("", "the second copy has its own throwaway Pods and Jobs")
+	}
+	b.line("", "both copies get this load; if they share a dependency, it gets up to twice as much")
 }
 
 // readSnapshot returns what acts on the workload, or what will act on it once the manifests are deployed.

@@ -72,6 +72,8 @@ func (r *Reader) readFile(path string) (Subject, error) {
 	used := "its traffic is used"
 	if file.Job != nil {
 		used = "is used"
+	} else if len(r.Paths) > 0 {
+		used = "is used, but --path replaces its requests for this run only"
 	}
 	if r.File == "" { // a file that the user has named is the user's own
 		used += ". To start over, delete it"

@@ -94,7 +94,8 @@ func TestFileIsWrittenOnce(t *testing.T) {
 		t.Fatalf("init: code %d:\n%s", code, printed)
 	}
 	code, printed = s.run(t, "check", "deploy/web", "-n", s.ns, "--dry-run=server", "--path", "/eat", "--rate", "8/s")
-	if code != 0 || !strings.Contains(printed, "already exists, and its traffic is used") || !strings.Contains(printed, "GET /eat, at up to 4/s") {
+	replaced := strings.Contains(printed, "--path replaces its requests")
+	if code != 0 || !replaced || !strings.Contains(printed, "GET /eat, at up to 4/s") {
 		t.Errorf("the second time: code %d:\n%s", code, printed)
 	}
 }
