@@ -60,7 +60,12 @@ func capitalized(text string) string {
 // whatWasCompared returns the sentence that names the workload, its load and the version before.
 func whatWasCompared(r Run) string {
 	change := changeOf(r)
-	text := title(r) + " got " + perPod(r.Goal, r.Goal.Scenario(r.Goal.Tuning.Confirm).PeakRate())
+	got := " got "
+	wasReady := func(t trial.Trial) bool { return !t.Observation.NeverReady }
+	if len(r.Trials) > 0 && !slices.ContainsFunc(r.Trials, wasReady) {
+		got = " was meant to get "
+	}
+	text := title(r) + got + perPod(r.Goal, r.Goal.Scenario(r.Goal.Tuning.Confirm).PeakRate())
 	switch {
 	case r.Goal.Job != nil:
 		return title(r) + " ran to its end."

@@ -154,7 +154,11 @@ func newPage(r Run) (page, error) {
 		p.Document.Why = slices.Insert(p.Document.Why, min(len(p.Document.Why), 1), measured)
 	}
 	for i, step := range p.Document.Next {
-		if step.Command != "" && r.Next == nil {
+		switch {
+		case step.Command == "" || r.Next != nil:
+		case strings.Contains(step.Command, " --to "): // the manifests are in another folder
+			p.Document.Next[i].Command += "   # give the path of report.json, which is beside this page"
+		default:
 			p.Document.Next[i].Command += "   # in the folder of this page"
 		}
 	}

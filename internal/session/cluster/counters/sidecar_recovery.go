@@ -51,7 +51,8 @@ func (s *sidecars) mend(ctx context.Context, u *sidecar.Unreadable) (why string)
 	if len(u.Users) > 0 && s.learned < mostLearned {
 		s.learned++
 		maps.Copy(s.users, u.Users)
-		s.notice(fmt.Sprintf("the copy starts again, with a sidecar of the right user (%s)", u.Why))
+		s.notice(fmt.Sprintf("the copy starts again, so that Plimsoll's sidecar runs as the container's user (%s)",
+			u.Why))
 		return s.addToPods(ctx)
 	}
 	if s.failed++; s.worked && s.failed < mostFailed {
