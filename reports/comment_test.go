@@ -72,3 +72,13 @@ func TestACommentStaysShortAndKeepsItsDiff(t *testing.T) {
 		t.Errorf("%d words:\n%s\n%s", wordsIn(prose), prose, block)
 	}
 }
+
+func TestAVersionThatWasNeverReadyIsNotSaidToHaveGotLoad(t *testing.T) {
+	for neverReady, want := range map[bool]string{true: " was meant to get ", false: " got "} {
+		only := trial.Trial{Observation: trial.Observation{NeverReady: neverReady}}
+		r := Run{Check: &baseline.Check{}, Trials: []trial.Trial{only}}
+		if got := whatWasCompared(r); !strings.Contains(got, want) {
+			t.Errorf("%q lacks %q", got, want)
+		}
+	}
+}
