@@ -19,6 +19,7 @@ import (
 	"os/signal"
 	"sync"
 	"syscall"
+	"time"
 )
 
 const workers = 4
@@ -77,6 +78,9 @@ func parent() error {
 		c.ExtraFiles = []*os.File{shared, theirs}
 		c.Stderr = os.Stderr
 		c.Cancel = func() error { return c.Process.Signal(syscall.SIGTERM) }
+		// Passing the socket to a worker makes it blocking for all workers. One of them may then wait in accept, where
+		// SIGTERM does not end it.
+		c.WaitDelay = time.Second
 		if err := c.Start(); err != nil {
 			return err
 		}
