@@ -173,6 +173,7 @@ func followTutorial(t *testing.T, r *reader, page string) {
 	r.record(t, page, func(line string) string {
 		if strings.HasPrefix(line, "plimsoll verify") {
 			time.Sleep(untilAVerdict)
+			return r.mustType(t, line, team.env, 3) // no harm, but less than a day has passed
 		}
 		output := r.mustType(t, line, team.env, 0)
 		if strings.Contains(line, "--pull-request") {
