@@ -99,7 +99,7 @@ func (b *bracket) record(t *trial.Trial) {
 // next is the value to try next: a step down, the middle, or an end that is only a guess; 0 if the limit is known within ratio.
 func (b *bracket) next(ratio float64) int64 {
 	middle := b.roundUp(math.Sqrt(float64(b.low) * float64(b.high)))
-	if b.throttled > 0 { // a value that is only a little higher would fail too, the more so the more was throttled
+	if b.throttled > 0 { // a value that is only a little higher would fail too, so the step grows with the throttling
 		far := float64(b.low) * max(coarseRatio, 1+b.throttled)
 		if b.passed != nil {
 			far = min(float64(b.low)*coarseRatio, float64(b.high)/ratio)

@@ -52,7 +52,7 @@ func (i inspection) agree(ctx context.Context, text *planLines) error {
 		}
 	}
 	if i.Trials.BesideBranch || (i.Trials.BesideDeployed && i.workload.IsDeployed()) {
-		text.versionBefore(i.Trials.BesideBranch, len(i.workload.File().Workload.With) > 0)
+		text.versionBefore(i.Trials.BesideBranch, len(i.Next.Brought()) > 0)
 	}
 	if i.execs() {
 		text.line("runs", runsCat)
