@@ -54,6 +54,7 @@ func TestTheStageWithKindNeedsNoSecret(t *testing.T) {
 	t.Setenv("KUBECONFIG", saveFile(t, "kubeconfig", `{apiVersion: v1, kind: Config, current-context: own,
   contexts: [{name: own, context: {cluster: own, namespace: shop}}],
   clusters: [{name: own, cluster: {server: "http://127.0.0.1:1"}}]}`))
+	saveFile(t, "Dockerfile", "FROM scratch\n")
 	for _, host := range []string{"github", "gitlab"} {
 		got := plimsoll(t, nil, "init", "--ci", host, "--kind", "api.yaml", "--set-image", "app=api")
 		var pipeline map[string]any

@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"os"
+	"os/exec"
 	"strings"
 	"testing"
 )
@@ -46,6 +47,7 @@ func TestThePipelineRepeatsTheSavedTest(t *testing.T) {
 			}
 		}
 	}
+	saveFile(t, "Dockerfile", "FROM scratch\n")
 	got := plimsoll(t, nil, "init", "--ci", "github", "--kind", "api.yaml")
 	if got.Code != 0 || strings.Contains(got.Out, "--node-selector") || !strings.Contains(got.Out, "secrets.API_KEY") {
 		t.Errorf("in kind: got %+v", got)
@@ -83,6 +85,26 @@ func TestInitSavesTheFoldersOfAService(t *testing.T) {
 	}
 }
 
+func TestOnlyAJobForManifestsNeedsNoImage(t *testing.T) {
+	inServiceFolder(t)
+	saveFile(t, "db.yaml", databaseManifests)
+	saveFile(t, "api.plimsoll.yaml", savedTest)
+	if err := errors.Join(exec.Command("git", "init", "--quiet").Run(), os.Mkdir("src", 0o755)); err != nil {
+		t.Fatal(err)
+	}
+	if got := plimsoll(t, nil, "init", "--ci", "github", "api.yaml"); got.Code != 0 {
+		t.Errorf("with only manifests: got %+v", got)
+	}
+	saveFile(t, "src/Dockerfile", "FROM scratch\n")
+	got := plimsoll(t, nil, "init", "--ci", "github", "api.yaml")
+	if got.Code != 2 || !strings.Contains(got.Err, `never test the code that "src/Dockerfile" builds`) {
+		t.Errorf("with a Dockerfile: got %+v", got)
+	}
+	if got := plimsoll(t, nil, "init", "--ci", "github", "api.yaml", "--paths", "api.yaml"); got.Code != 0 {
+		t.Errorf("with --paths: got %+v", got)
+	}
+}
+
 func TestInitRefusesAJobThatNeverPassesOrNeverTests(t *testing.T) {
 	const inKind = "--kind --set-image app=api"
 	fromSecret := strings.Replace(savedTest, "env:API_TOKEN", "secret:keys/token", 1)
@@ -91,6 +113,7 @@ func TestInitRefusesAJobThatNeverPassesOrNeverTests(t *testing.T) {
 		{flags: "--set-image app=registry.test:5000/api:1 -- true", want: "--set-image app=registry.test:5000/api,"},
 		{flags: "--set-image app=$REGISTRY/api", want: "expands no variable"},
 		{flags: "-- push$IMAGE", want: "would never test what"},
+		{flags: inKind, want: "no Dockerfile"},
 		{flags: inKind, container: "imagePullPolicy: Always", want: "imagePullPolicy: Always"},
 		{flags: inKind, container: "envFrom: [{secretRef: {name: keys}}]", want: "Secret keys"},
 		{flags: inKind + " db.yaml deploy/api", container: "env: [{name: DB_HOST, value: db}]", want: "Service db"},

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 
@@ -157,7 +156,6 @@ func (p *planner) addNotes() {
 	}
 	namespace, _ := p.NamespaceOfTest() // reading the release has reported the error
 	mayMigrate := job.MayMigrate || p.acceptsMigration()
-	_, noDockerfile := os.Stat("Dockerfile")
 	arguments := job.Words() + job.Flags
 	note(!p.scenario.exists, fmt.Sprintf("The pipeline needs the traffic in %s. This writes that file:\n"+
 		"  plimsoll check %s --path / --rate 20/s", job.File, arguments))
@@ -174,8 +172,6 @@ func (p *planner) addNotes() {
 		"To build each pull request, add --set-image CONTAINER=NAME, and after -- the command that builds $IMAGE.")
 	note(job.Image != "" && job.Build == "" && !p.Kind, "The job builds nothing, so another job has to push "+
 		job.Image+" with the commit as its tag first. Or write the command that pushes $IMAGE after --.")
-	note(job.Image != "" && job.Build == "" && p.Kind && noDockerfile != nil,
-		"WARNING: this folder has no Dockerfile, so write the command that builds $IMAGE after --.")
 	note(p.Kind && len(job.Secrets) > 0, "Forks get no secrets, so the job is red for them.")
 	note(p.Kind, "The CPU figures of a runner do not transfer to your nodes, so find CPU values in your own cluster.")
 }

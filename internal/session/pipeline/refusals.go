@@ -2,6 +2,7 @@ package pipeline
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"os/exec"
 	"path/filepath"
@@ -17,9 +18,9 @@ import (
 
 // refusal returns why the job could never pass, or would never test a change. It returns nil if no reason is known.
 func (p *planner) refusal() error {
-	err := cmp.Or(p.refuseImage(), p.refuseFiles())
+	err := cmp.Or(p.refuseImage(), p.refuseFiles(), p.refuseUnbuiltCode())
 	if err == nil && p.Kind {
-		err = cmp.Or(p.refusePullPolicy(), p.refuseEmptyCluster())
+		err = cmp.Or(p.refusePullPolicy(), p.refuseEmptyCluster(), p.refuseMissingDockerfile())
 	}
 	return err
 }
@@ -38,6 +39,36 @@ func (p *planner) refuseImage() error {
 		return fmt.Errorf("the job would never test what %q builds; add --set-image CONTAINER=NAME", p.job.Build)
 	}
 	return nil
+}
+
+// refuseUnbuiltCode returns an error if the service's folders hold the source of an image that the job would not test.
+// A repository that has only manifests needs no image.
+func (p *planner) refuseUnbuiltCode() error {
+	if p.job.Image != "" {
+		return nil
+	}
+	folders := p.Folders
+	if len(folders) == 0 {
+		folders = p.scenario.CI.Paths
+	}
+	list := append([]string{"ls-files", "-z", "--cached", "--others", "--exclude-standard", "--"}, folders...)
+	files, _ := exec.Command("git", list...).Output() // without a repository, nothing is known of the code
+	for file := range strings.SplitSeq(string(files), "\x00") {
+		if name := filepath.Base(file); name == "Dockerfile" || name == "Containerfile" {
+			return fmt.Errorf("the job would never test the code that %q builds; add --set-image CONTAINER=NAME, or "+
+				"if the job is to test only the manifests, name their folder with --paths", file)
+		}
+	}
+	return nil
+}
+
+// refuseMissingDockerfile returns an error if the job in kind has no way to build its image.
+func (p *planner) refuseMissingDockerfile() error {
+	if p.job.Image == "" || p.job.Build != "" || exists("Dockerfile") {
+		return nil
+	}
+	return errors.New("the job could never pass, because this folder has no Dockerfile; " +
+		"write the command that builds $IMAGE after --")
 }
 
 // refuseFiles returns an error if the job's checkout would lack a file, or the scenario file lacks real traffic.
