@@ -27,6 +27,8 @@ const (
 	mostCrashes = 3
 	// callerStart is how long the copy is held back for a Pod whose settings name the copy.
 	callerStart = 2 * time.Minute
+	// slowJob is the time after which the user learns that the fence may be what holds a Job up.
+	slowJob = 30 * time.Second
 	// notReadyYet is the value of throwaway.restarts for a workload that is awaited after the copy.
 	notReadyYet = -1
 	// throwawayPoll is the pause between two looks at the throwaway Pods.
@@ -173,7 +175,13 @@ func (k *Copy) runJob(ctx context.Context, t *throwaway) error {
 		return err
 	}
 	var newest *core.Pod // the Job's controller deletes a running Pod at the deadline
+	mayBeBlocked := k.fence != nil
 	err := poll(ctx, func() (bool, error) {
+		if mayBeBlocked && time.Since(began) > slowJob {
+			mayBeBlocked = false
+			k.Say(t.Name + " is still running. If it waits for something outside the test, the fence keeps it " +
+				"from that, and --allow shared lifts the fence")
+		}
 		job, err := k.readJob(ctx, t)
 		if err != nil {
 			return false, err

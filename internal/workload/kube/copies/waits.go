@@ -69,11 +69,16 @@ func (k *Copy) mendLookups(t *throwaway) (missing []string) {
 	for _, c := range objects.ContainersAt(podSpecOf(t.manifest)) {
 		name := objects.Of(c).Text("name")
 		who := "container " + name + " of " + t.Name
+		isInit := slices.ContainsFunc(t.settings.InitContainers, func(c core.Container) bool { return c.Name == name })
 		var renamed []string
 		words := k.RenameLookups(t.settings, name, func(host string) string {
 			w, found := lists.Find(twins, func(w *twin) bool { return slices.Contains(w.Hostnames, host) })
 			if !found {
 				return ""
+			}
+			if isInit && t.settings.CountsDNSRecords(name) && k.hasSeveralReplicas(w) {
+				missing = lists.AppendNew(missing, fmt.Sprintf("further Pods behind Service %s, whose addresses %s "+
+					"counts. The test starts one, so use the settings for a single replica", w.Service.Name, who))
 			}
 			renamed = lists.AppendNew(renamed, w.Service.Name)
 			return w.name
@@ -91,7 +96,6 @@ func (k *Copy) mendLookups(t *throwaway) (missing []string) {
 				strings.Join(renamed, " and "), who))
 			continue
 		}
-		isInit := slices.ContainsFunc(t.settings.InitContainers, func(c core.Container) bool { return c.Name == name })
 		for _, w := range twins {
 			isLive := func(s core.Service) bool { return s.Name == w.Service.Name }
 			isInDNS := slices.ContainsFunc(t.settings.Services, isLive)
@@ -102,4 +106,11 @@ func (k *Copy) mendLookups(t *throwaway) (missing []string) {
 		}
 	}
 	return missing
+}
+
+// hasSeveralReplicas reports whether the manifests give more than one replica to a throwaway workload behind the twin.
+func (k *Copy) hasSeveralReplicas(w *twin) bool {
+	return slices.ContainsFunc(k.throwaways, func(t *throwaway) bool {
+		return slices.Contains(w.Selects, t.index) && t.Object.Number(1, "spec", "replicas") > 1
+	})
 }

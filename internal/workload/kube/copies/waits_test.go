@@ -71,6 +71,15 @@ func TestLookupsAskForTheTwin(t *testing.T) {
 	r.mustOpen(t)
 }
 
+func TestWaitForSeveralReplicasIsRefused(t *testing.T) {
+	r := waitingWith(shellIn("busybox", `until [ "$(nslookup db | grep Name | wc -l)" -ge 3 ]; do sleep 1; done`))
+	r.mustOpen(t)
+	r.with[0] = strings.Replace(r.with[0], "spec: {", "spec: {replicas: 3, ", 1)
+	if _, err := r.open(t); err == nil || !strings.Contains(err.Error(), "further Pods behind Service db") {
+		t.Errorf("a wait for three addresses gives %v", err)
+	}
+}
+
 // jobWith returns a Job with this metadata and these keys in its container.
 func jobWith(metadata, container string) string {
 	return fmt.Sprintf("{apiVersion: batch/v1, kind: Job, metadata: {%s}, spec: {template: {spec: {containers: "+

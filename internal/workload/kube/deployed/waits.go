@@ -156,6 +156,14 @@ func (p PodSettings) WaitsForDNS(container, service string) bool {
 	return lookupLoop.MatchString(script) && hasWord(script, service)
 }
 
+// countedLookup matches a DNS lookup whose records are counted.
+var countedLookup = regexp.MustCompile(`\b(nslookup|dig|drill) [^;&\n]*\| *(wc -l|grep -c)`)
+
+// CountsDNSRecords reports whether the script of the container counts the addresses that DNS has for a name.
+func (p PodSettings) CountsDNSRecords(container string) bool {
+	return countedLookup.MatchString(p.container(container).script())
+}
+
 // CopyCall is how clearly the settings of a Pod show that the Pod calls the tested workload.
 type CopyCall int
 
