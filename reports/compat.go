@@ -142,37 +142,6 @@ func WithCommand(m ObjectPatch) string {
 	return "# " + PatchCommand(m, "patch.yaml") + "\n" + m.YAML
 }
 
-type labelledPatch struct {
-	Label string
-	Patch autoscaling.Patch
-}
-
-// Command assumes that each patch is saved in a file of its own.
-func (m labelledPatch) Command(i int) string {
-	return PatchCommand(m.Patch, fmt.Sprintf("fix-%d.yaml", i+1))
-}
-
-// patchesOf has each patch once, in the order of the findings, then the suggested autoscalers.
-func patchesOf(c Compat) []labelledPatch {
-	var all []labelledPatch
-	add := func(label string, m *autoscaling.Patch) {
-		if m == nil || slices.ContainsFunc(all, func(o labelledPatch) bool { return o.Patch == *m }) {
-			return
-		}
-		all = append(all, labelledPatch{label, *m})
-	}
-	for _, f := range c.Findings {
-		add(f.Rule+": "+f.Fix, f.Patch)
-	}
-	if k := c.Combination; k != nil {
-		add("an HPA on requests per second", k.OnHits)
-		add("an HPA on CPU", k.OnCPU)
-		add("a ScaledObject for KEDA, on requests per second", k.OnQuery)
-		add("a VPA that keeps to what was recommended", k.VPA)
-	}
-	return all
-}
-
 // contextFlag begins with a space, and is empty if no context is known.
 func contextFlag(name string) string {
 	if name == "" {

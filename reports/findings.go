@@ -119,9 +119,26 @@ func suggestions(c Compat) (all []string) {
 	return all
 }
 
+// patchCodes returns each patch once: those of the findings in their order, and then the suggested autoscalers. The
+// commands assume that each patch is saved in a file of its own.
 func patchCodes(c Compat) (all []document.Code) {
-	for i, m := range patchesOf(c) {
-		all = append(all, document.Code{Label: m.Label, Text: "# " + Clean(m.Command(i)) + "\n" + m.Patch.YAML})
+	seen := map[autoscaling.Patch]bool{}
+	add := func(label string, p *autoscaling.Patch) {
+		if p == nil || seen[*p] {
+			return
+		}
+		seen[*p] = true
+		command := PatchCommand(*p, fmt.Sprintf("fix-%d.yaml", len(all)+1))
+		all = append(all, document.Code{Label: label, Text: "# " + Clean(command) + "\n" + p.YAML})
+	}
+	for _, f := range c.Findings {
+		add(f.Rule+": "+f.Fix, f.Patch)
+	}
+	if k := c.Combination; k != nil {
+		add("an HPA on requests per second", k.OnHits)
+		add("an HPA on CPU", k.OnCPU)
+		add("a ScaledObject for KEDA, on requests per second", k.OnQuery)
+		add("a VPA that keeps to what was recommended", k.VPA)
 	}
 	return all
 }
