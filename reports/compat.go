@@ -38,12 +38,7 @@ func checkedRules(r autoscaling.Report) string {
 func tally(r autoscaling.Report) string {
 	var parts []string
 	for _, s := range []autoscaling.Severity{autoscaling.Error, autoscaling.Warning, autoscaling.Info} {
-		n := 0
-		for _, f := range r.Findings {
-			if f.Severity == s {
-				n++
-			}
-		}
+		n := lists.Count(r.Findings, func(f autoscaling.Finding) bool { return f.Severity == s })
 		if n > 0 {
 			text := fmt.Sprintf("%d info", n)
 			if s != autoscaling.Info {

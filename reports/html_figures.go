@@ -120,12 +120,7 @@ func cpuSentence(o trial.Observation, container string) string {
 }
 
 func memorySentence(o trial.Observation, container string) string {
-	killed := 0
-	for _, k := range o.Kills {
-		if k.Container == container {
-			killed++
-		}
-	}
+	killed := lists.Count(o.Kills, func(k trial.Kill) bool { return k.Container == container })
 	end := "nothing in it was killed."
 	if !killsKnown(o, container) {
 		end = "nothing in it was seen to be killed."

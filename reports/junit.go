@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -77,14 +78,8 @@ func newSuite(name string, r Run, cases []testCase) suite {
 	if !r.Started.IsZero() {
 		s.Stamp = r.Started.UTC().Format("2006-01-02T15:04:05")
 	}
-	for _, c := range cases {
-		if c.Failure != nil {
-			s.Failures++
-		}
-		if c.Skipped != nil {
-			s.Skipped++
-		}
-	}
+	s.Failures = lists.Count(cases, func(c testCase) bool { return c.Failure != nil })
+	s.Skipped = lists.Count(cases, func(c testCase) bool { return c.Skipped != nil })
 	return s
 }
 

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -140,15 +141,8 @@ func (m *metrics) check(r Run) {
 	}
 	m.family("plimsoll_check_findings", "", "How many things of each rule were found.")
 	for _, rule := range checkRules() {
-		errors, warnings := 0, 0
-		for _, f := range c.Findings {
-			switch {
-			case f.Rule == rule && f.Error:
-				errors++
-			case f.Rule == rule:
-				warnings++
-			}
-		}
+		errors := lists.Count(c.Findings, func(f baseline.Finding) bool { return f.Rule == rule && f.Error })
+		warnings := lists.Count(c.Findings, func(f baseline.Finding) bool { return f.Rule == rule && !f.Error })
 		m.sample("plimsoll_check_findings", float64(errors), "rule", string(rule), "severity", "error")
 		m.sample("plimsoll_check_findings", float64(warnings), "rule", string(rule), "severity", "warning")
 	}
