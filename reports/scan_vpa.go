@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"go.yaml.in/yaml/v4"
-
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
@@ -66,16 +64,14 @@ func ScanVPAs(w io.Writer, r Ranking) error {
 		b.WriteString("# No running workload lacks a VPA.\n")
 	}
 	for _, v := range missing {
-		b.WriteString("---\n")
-		e := yaml.NewEncoder(&b)
-		e.SetIndent(2)
-		err := e.Encode(map[string]any{"apiVersion": "autoscaling.k8s.io/v1", "kind": "VerticalPodAutoscaler",
+		text, err := yamlText(map[string]any{"apiVersion": "autoscaling.k8s.io/v1", "kind": "VerticalPodAutoscaler",
 			"metadata": map[string]string{"name": v.Name, "namespace": v.Namespace},
 			"spec": map[string]any{"updatePolicy": map[string]string{"updateMode": "Off"},
 				"targetRef": map[string]string{"apiVersion": v.TargetVersion(), "kind": v.TargetKind, "name": v.TargetName}}})
-		if err = errors.Join(err, e.Close()); err != nil {
+		if err != nil {
 			return fmt.Errorf("write a VPA: %w", err)
 		}
+		b.WriteString("---\n" + text)
 	}
 	return write(w, b.String())
 }
