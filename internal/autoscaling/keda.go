@@ -73,7 +73,7 @@ func scaledObjectWith(s Snapshot, c Combination, triggers []object) (_ *Patch, l
 			switch {
 			case c.replaces(metric):
 			case metric.onResource():
-				triggers = append(triggers, memoryTrigger(metric))
+				triggers = append(triggers, resourceTrigger(metric, trial.Memory))
 			default:
 				return nil, metric.Name
 			}
@@ -91,15 +91,16 @@ func sameQuery(a, b object) bool {
 	return query(a) != nil && query(a) == query(b)
 }
 
-func memoryTrigger(m Metric) object {
-	metadata := object{"value": quantity(trial.Memory, m.Average)}
+// resourceTrigger returns the trigger of KEDA on the resource r that has the target of m.
+func resourceTrigger(m Metric, r trial.Resource) object {
+	metadata := object{"value": quantity(r, m.Average)}
 	if m.Target == Utilization {
 		metadata["value"] = strconv.Itoa(m.Utilization)
 	}
 	if m.Container != "" {
 		metadata["containerName"] = m.Container
 	}
-	return object{"type": "memory", "metricType": string(m.Target), "metadata": metadata}
+	return object{"type": string(r), "metricType": string(m.Target), "metadata": metadata}
 }
 
 // prometheusTrigger fails if its query has no result. KEDA would take that for 0, and scale in.

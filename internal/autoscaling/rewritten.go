@@ -78,10 +78,7 @@ func (m Metric) AsTrigger() (Metric, bool) {
 	if !m.onResource() {
 		return m, false
 	}
-	m.Written = with(memoryTrigger(m), string(m.Resource), "type")
-	if m.Resource == trial.CPU && m.Target == AverageValue {
-		m.Written = with(m.Written, quantity(trial.CPU, m.Average), "metadata", "value")
-	}
+	m.Written = resourceTrigger(m, m.Resource)
 	return m, true
 }
 
