@@ -42,7 +42,7 @@ func (r *Reader) Mix(ctx context.Context) (Mix, error) {
 		span = prometheus.Last(span.To.Sub(span.From), span.To, 12*span.Step)
 	}
 	by := lists.AppendNew([]string{label, s.method}, lists.Map(s.statuses, func(s status) string { return s.label })...)
-	all, err := r.history(ctx, s.rateBy(Window(span.Step), by...), span)
+	all, err := r.history(ctx, s.RateQuery(Window(span.Step), by...), span)
 	if err != nil {
 		return nil, err
 	}

@@ -140,10 +140,9 @@ func busiest(ctx context.Context, history prometheus.History, group []Source, at
 func Window(step time.Duration) time.Duration { return max(step, 2*time.Minute) }
 
 // RateQuery is PromQL for the hits per second of all Pods. The user's own query has its own window.
-func (s Source) RateQuery(window time.Duration) string { return s.rateBy(window) }
-
-// rateBy takes the rate of each series before their sum, so that a counter that begins again is no fall.
-func (s Source) rateBy(window time.Duration, labels ...string) string {
+// It takes the rate of each series before their sum, so that a counter that begins again is no fall. With labels, the
+// query has a sum for each combination of their values.
+func (s Source) RateQuery(window time.Duration, labels ...string) string {
 	rates := s.query + "\n" // it may end with a comment
 	if s.query == "" {
 		rates = fmt.Sprintf("rate(%s{%s}[%s])", s.counter, s.matchers, prometheus.Range(window))

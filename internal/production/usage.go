@@ -33,7 +33,7 @@ type sample struct{ rate, cores, memory float64 }
 // Usage reads the history of each Pod. It has no groups if Prometheus does not scrape the kubelets, or the Pods are too young.
 func (r *Reader) Usage(ctx context.Context) (Usage, error) {
 	window := Window(r.span.Step)
-	hits, err := r.history(ctx, r.source.rateBy(window, r.source.pod), r.span)
+	hits, err := r.history(ctx, r.source.RateQuery(window, r.source.pod), r.span)
 	if err != nil {
 		return Usage{}, err
 	}
