@@ -21,9 +21,7 @@ const MaxHeapShare = 0.85
 // missing: a Go module from 1.25 and the JVM from 10 on read the limits themselves.
 func Advise(c trial.ContainerSettings, env map[string]string, command []string) []trial.RuntimeAdvice {
 	a := adviser{c: c, env: env, memory: float64(c.MemoryLimit), cores: max(1, int(math.Ceil(c.CPULimit.Cores())))}
-	for _, arg := range command {
-		a.words = append(a.words, strings.Fields(arg)...) // sh -c "exec java -Xmx1g -jar app.jar" is one argument
-	}
+	a.words = Program{Command: command}.words() // sh -c "exec java -Xmx1g -jar app.jar" is one argument
 	if c.CPULimit > 0 {
 		a.threads("GOMAXPROCS", env["GOMAXPROCS"], 2, "Go sets this by itself if go.mod says 1.25 or later")
 		a.threads("-XX:ActiveProcessorCount", last(a.javaOptions(), "-XX:ActiveProcessorCount="), 1, "the JVM sets this by itself")
