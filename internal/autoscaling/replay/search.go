@@ -69,12 +69,8 @@ func (s *search) try(settings Settings, from int, limit float64) Candidate {
 
 // limit does not count the minutes in which even the maximum of replicas is too few, since no setting changes those.
 func (s *search) limit(from int) float64 {
-	beyond := 0
-	for _, rate := range s.load[from:s.split] {
-		if rate > float64(s.base.Max)*s.pod.Capacity {
-			beyond++
-		}
-	}
+	most := float64(s.base.Max) * s.pod.Capacity
+	beyond := lists.Count(s.load[from:s.split], func(rate float64) bool { return rate > most })
 	return s.minutes(beyond) + spent*s.bound.Minutes()*s.minutes(lists.Known(s.load[from:s.split]))/day.Minutes()
 }
 

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 func topAt(path string) *root {
@@ -142,12 +144,8 @@ func isDefaults(file string) bool {
 
 // fits is true of a file of values beside those of a chart, and of a file outside of other charts that has mostly this chart's keys.
 func (s *search) fits(file, chart string) bool {
-	known, defaults := 0, s.values[chart+string(os.PathSeparator)+"values.yaml"]
-	for _, key := range s.values[file] {
-		if slices.Contains(defaults, key) {
-			known++
-		}
-	}
+	defaults := s.values[chart+string(os.PathSeparator)+"values.yaml"]
+	known := lists.Count(s.values[file], func(key string) bool { return slices.Contains(defaults, key) })
 	beside := within(chart, file) && filepath.Dir(file) == chart && strings.Contains(filepath.Base(file), "values")
 	return (beside || 2*known > len(s.values[file])) && !isDefaults(file) &&
 		!slices.ContainsFunc(s.charts, func(other string) bool { return !within(other, chart) && within(other, file) })
