@@ -40,11 +40,6 @@ func (o *outputs) register(f *pflag.FlagSet, allowed []string) {
 	f.StringVar(&o.HelmPath, "helm-path", "resources", "`path` of the resources in -o helm-values, such as web.resources; {container} is the container's name")
 }
 
-func (o outputs) of(file string) outputs {
-	o.Annotate = file
-	return o
-}
-
 type format = func(io.Writer, reports.Run) error
 
 // formats by the names that --output takes.

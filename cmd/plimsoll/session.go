@@ -119,7 +119,8 @@ func (a *app) runSession(o *sessionOptions, c *session.Config, run func(event.Li
 	}
 	a.runDir, result.Report.Saved.Cluster = result.Folder, c.Cluster.ContextFlags("")+c.Cluster.UserFlags()
 	result.Report.Saved.Resume = a.resumeLine
-	err = errors.Join(judged(result.Judgement), err, a.deliver(result.Report, o.outputs.of(result.File), c.Reports.Save))
+	o.outputs.Annotate = result.File
+	err = errors.Join(judged(result.Judgement), err, a.deliver(result.Report, o.outputs, c.Reports.Save))
 	page, _ := os.ReadFile(filepath.Join(result.Folder, reportdir.PageName)) // deliver has said why there is none
 	o.servers.Close(page)
 	return err
