@@ -13,9 +13,9 @@ import (
 	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
-// parts has the templates of the pipelines for a cluster, and the scripts that they share.
+// parts has the templates of the pipelines, and the scripts that they share.
 //
-//go:embed cluster_git*.yml *.sh
+//go:embed *.yml *.sh
 var parts embed.FS
 
 // part returns the text of the files of parts with these names.

@@ -2,22 +2,12 @@ package ci
 
 import (
 	"cmp"
-	_ "embed"
 	"fmt"
 	"strings"
 )
 
 // Repository is the Git address of Plimsoll.
 const Repository = "https://github.com/plimsoll/plimsoll"
-
-var (
-	//go:embed install_release.sh
-	installRelease string
-	//go:embed install_git.sh
-	installGit string
-	//go:embed install_package.sh
-	installPackage string
-)
 
 // Install says where a stage gets Plimsoll from.
 type Install struct {
@@ -38,10 +28,15 @@ func (i Install) steps() (script, variables, image string) {
 	image = "buildpack-deps:bookworm # or any other that builds your service and has git and curl"
 	switch {
 	case i.From == "":
-		return installRelease, fmt.Sprintf("PLIMSOLL_VERSION: %s\nPLIMSOLL_RELEASES: %s/releases/download", i.Version, Repository), image
+		variables = fmt.Sprintf("PLIMSOLL_VERSION: %s\nPLIMSOLL_RELEASES: %s/releases/download",
+			i.Version, Repository)
+		return part("install_release.sh"), variables, image
 	case i.compiles():
-		return installGit, fmt.Sprintf("PLIMSOLL_FROM: %q # a Git address\nPLIMSOLL_VERSION: %q # the commit, tag or branch to build", i.From, cmp.Or(i.Version, "HEAD")),
+		return part("install_git.sh"),
+			fmt.Sprintf("PLIMSOLL_FROM: %q # a Git address\nPLIMSOLL_VERSION: %q # the commit, tag or branch to build",
+				i.From, cmp.Or(i.Version, "HEAD")),
 			"golang:1.26-bookworm # or any other that builds your service and has git and Go"
 	}
-	return installPackage, fmt.Sprintf("PLIMSOLL_FROM: %q # a .tar.gz that holds plimsoll", i.From), image
+	variables = fmt.Sprintf("PLIMSOLL_FROM: %q # a .tar.gz that holds plimsoll", i.From)
+	return part("install_package.sh"), variables, image
 }

@@ -3,28 +3,16 @@ package ci
 
 import (
 	"cmp"
-	_ "embed"
 	"errors"
 	"fmt"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 )
-
-//go:embed github.yml
-var github string
-
-//go:embed gitlab.yml
-var gitlab string
-
-//go:embed check.sh
-var check string
-
-//go:embed baseline.sh
-var baseline string
 
 // gitLabWorkflow lets the project's own jobs join the pipeline of a merge request. Its place for further rules is %s.
 // It suppresses no pipeline of a branch, because jobs that only run there would then not run at all.
@@ -62,17 +50,17 @@ func checkWritten(text string) error {
 
 // Stage returns the pipeline that tests each pull request on the runner. ok is false if host is none of Stages.
 func Stage(host string, install Install, s Service) (text []byte, ok bool) {
-	template, ok := map[string]string{"github": github, "gitlab": gitlab}[host]
+	ok = slices.Contains(Stages(), host)
 	if host == "gitlab" {
 		s.Build = strings.ReplaceAll(s.Build, "$", "$$") // which GitLab would expand itself
 	}
 	script, variables, image := install.steps()
-	template = withLines(template, map[string]string{
+	template := withLines(part(host+".yml"), map[string]string{
 		"WORKFLOW":  fmt.Sprintf(gitLabWorkflow, ""),
 		"VARIABLES": variables,
 		"INSTALL":   script,
-		"CHECK":     "traffic=" + shell.Word(filepath.ToSlash(s.File)) + "\n" + part("submodules.sh") + check,
-		"BASELINE":  baseline,
+		"CHECK":     "traffic=" + shell.Word(filepath.ToSlash(s.File)) + "\n" + part("submodules.sh", "check.sh"),
+		"BASELINE":  part("baseline.sh"),
 	})
 	return []byte(strings.NewReplacer(
 		"@BUILD@", strconv.Quote(cmp.Or(s.Build, "true")),

@@ -1,21 +1,12 @@
 package ci
 
 import (
-	_ "embed"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/shell"
-)
-
-var (
-	//go:embed weekly_github.yml
-	weeklyGitHub string
-	//go:embed weekly_gitlab.yml
-	weeklyGitLab string
-	//go:embed weekly.sh
-	weekly string
 )
 
 // Scan is what a weekly pipeline looks at.
@@ -41,17 +32,19 @@ BRANCH_PREFIX: %q # each cluster needs its own
 
 // Weekly is the file of a pipeline that verifies, scans and opens a pull request. false if the host is none of Stages.
 func Weekly(host string, install Install, scan Scan) (text []byte, ok bool) {
-	template, ok := map[string]string{"github": weeklyGitHub, "gitlab": weeklyGitLab}[host]
+	ok = slices.Contains(Stages(), host)
+	template := part("weekly_" + host + ".yml")
 	scanned, verified := "-A", "-A"
 	if scan.Namespace != "" {
 		scanned = "-n " + shell.Word(scan.Namespace)
 		verified = "--all " + scanned
 	}
+	scopes := strings.NewReplacer("@VERIFY@", verified+scan.Flags, "@SCAN@", scanned+scan.Flags)
 	script, variables, image := install.steps()
 	image = strings.Replace(image, "builds your service and ", "", 1)
 	return []byte(withLines(strings.Replace(template, "@IMAGE@", image, 1), map[string]string{
 		"VARIABLES": fmt.Sprintf(weeklyVariables, path.Join("plimsoll", scan.Namespace)) + variables,
 		"INSTALL":   script,
-		"WEEKLY":    strings.NewReplacer("@VERIFY@", verified+scan.Flags, "@SCAN@", scanned+scan.Flags).Replace(weekly),
+		"WEEKLY":    scopes.Replace(part("weekly.sh")),
 	})), ok
 }
