@@ -130,7 +130,7 @@ func (l *Lease) write(ctx context.Context, lease *coordination.Lease, create boo
 }
 
 func (l *Lease) takeOver(ctx context.Context, waiting func(Holder)) error {
-	seen, err := l.get(ctx)
+	seen, err := Get(ctx, l.leases.Get, l.name)
 	if apierrors.IsNotFound(err) {
 		return l.put(ctx, nil)
 	}
@@ -149,7 +149,7 @@ func (l *Lease) takeOver(ctx context.Context, waiting func(Holder)) error {
 			return ctx.Err()
 		}
 		asked := time.Now()
-		now, err := l.get(ctx)
+		now, err := Get(ctx, l.leases.Get, l.name)
 		if apierrors.IsNotFound(err) {
 			return l.put(ctx, nil)
 		}
@@ -168,14 +168,6 @@ func (l *Lease) takeOver(ctx context.Context, waiting func(Holder)) error {
 		}
 	}
 	return l.put(ctx, seen)
-}
-
-func (l *Lease) get(ctx context.Context) (found *coordination.Lease, err error) {
-	err = Retry(ctx, func(ctx context.Context) error {
-		found, err = l.leases.Get(ctx, l.name, meta.GetOptions{})
-		return err
-	})
-	return found, err
 }
 
 // put replaces only the Lease that was seen.
@@ -286,8 +278,7 @@ func (l *Lease) Lost() error {
 
 // HolderOf returns the holder, alive or dead.
 func HolderOf(ctx context.Context, c *Client, namespace, name string) (h Holder, held bool, err error) {
-	l := Lease{leases: c.Typed.CoordinationV1().Leases(namespace), name: name}
-	found, err := l.get(ctx)
+	found, err := Get(ctx, c.Typed.CoordinationV1().Leases(namespace).Get, name)
 	switch {
 	case apierrors.IsNotFound(err):
 		return Holder{}, false, nil

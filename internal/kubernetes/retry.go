@@ -7,6 +7,7 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/apimachinery/pkg/util/wait"
 
@@ -65,6 +66,16 @@ func Retry(ctx context.Context, change func(context.Context) error) error {
 			return err
 		}
 	}
+}
+
+// Get reads the object with this name by the method Get of a typed client, and tries again as Retry does.
+func Get[T any](ctx context.Context, get func(context.Context, string, meta.GetOptions) (T, error), name string,
+) (found T, err error) {
+	err = Retry(ctx, func(ctx context.Context) (err error) {
+		found, err = get(ctx, name, meta.GetOptions{})
+		return err
+	})
+	return found, err
 }
 
 // ErrPermanent marks what another try can't fix.

@@ -73,10 +73,7 @@ func (p *Pod) connect(ctx context.Context) (job metav1.Object, told api.Told, er
 		return nil, told, err
 	}
 	p.archive = archive.Archive{Client: p.client, Namespace: p.Namespace}
-	if err = kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
-		job, err = p.client.Typed.BatchV1().Jobs(p.Namespace).Get(ctx, p.Job, metav1.GetOptions{})
-		return err
-	}); err == nil {
+	if job, err = kubernetes.Get(ctx, p.client.Typed.BatchV1().Jobs(p.Namespace).Get, p.Job); err == nil {
 		told, _ = api.ToldTo(job)
 	}
 	return job, told, err

@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -79,11 +78,8 @@ func (p *Pod) session(ctx context.Context, job metav1.Object, progress *progress
 
 // writeFiles puts the entries of the ConfigMap into a new folder, if the policy allows what they say.
 func (p *Pod) writeFiles(ctx context.Context, dir string) (scenarios.File, error) {
-	var m *corev1.ConfigMap
-	if err := kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
-		m, err = p.client.Typed.CoreV1().ConfigMaps(p.Namespace).Get(ctx, p.Test.ConfigMap, metav1.GetOptions{})
-		return err
-	}); err != nil {
+	m, err := kubernetes.Get(ctx, p.client.Typed.CoreV1().ConfigMaps(p.Namespace).Get, p.Test.ConfigMap)
+	if err != nil {
 		return scenarios.File{}, kubernetes.Classified(err)
 	}
 	files := policy.FilesOf(m)

@@ -182,7 +182,7 @@ func (k *Copy) runJob(ctx context.Context, t *throwaway) error {
 			k.Say(t.Name + " is still running. If it waits for something outside the test, the fence keeps it " +
 				"from that, and --allow shared lifts the fence")
 		}
-		job, err := k.readJob(ctx, t)
+		job, err := kubernetes.Get(ctx, k.Client().Typed.BatchV1().Jobs(k.Target().Namespace).Get, t.manifest.GetName())
 		if err != nil {
 			return false, err
 		}
@@ -258,25 +258,12 @@ func poll(ctx context.Context, look func() (done bool, err error)) error {
 }
 
 // throwawayPod reads the Pod of a workload.
-func (k *Copy) throwawayPod(ctx context.Context, t *throwaway) (pod *core.Pod, err error) {
-	err = kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
-		pods := k.Client().Typed.CoreV1().Pods(k.Target().Namespace)
-		pod, err = pods.Get(ctx, t.manifest.GetName(), meta.GetOptions{})
-		return err
-	})
+func (k *Copy) throwawayPod(ctx context.Context, t *throwaway) (*core.Pod, error) {
+	pod, err := kubernetes.Get(ctx, k.Client().Typed.CoreV1().Pods(k.Target().Namespace).Get, t.manifest.GetName())
 	if apierrors.IsNotFound(err) || (err == nil && pod.DeletionTimestamp != nil) {
 		return nil, fmt.Errorf("the throwaway Pod of %s was deleted, and its data with it; run the test again", t.Name)
 	}
 	return pod, err
-}
-
-func (k *Copy) readJob(ctx context.Context, t *throwaway) (job *batch.Job, err error) {
-	err = kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
-		jobs := k.Client().Typed.BatchV1().Jobs(k.Target().Namespace)
-		job, err = jobs.Get(ctx, t.manifest.GetName(), meta.GetOptions{})
-		return err
-	})
-	return job, err
 }
 
 func (k *Copy) listPods(ctx context.Context, selector string) ([]core.Pod, error) {

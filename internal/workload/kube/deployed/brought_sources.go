@@ -10,7 +10,6 @@ import (
 
 	core "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
@@ -48,11 +47,7 @@ func (r *Reader) ReadBroughtSource(ctx context.Context, kind, name string) (_ Br
 	if kind != SecretKind {
 		return source, true, nil
 	}
-	var installed *core.Secret
-	err := kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
-		installed, err = r.cluster.Typed.CoreV1().Secrets(r.original.Namespace).Get(ctx, name, meta.GetOptions{})
-		return err
-	})
+	installed, err := kubernetes.Get(ctx, r.cluster.Typed.CoreV1().Secrets(r.original.Namespace).Get, name)
 	if apierrors.IsNotFound(err) {
 		return source, true, nil
 	}
