@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/sleep"
 )
 
@@ -302,12 +303,8 @@ func RemoveJobs(ctx context.Context, c *kubernetes.Client, namespace string, lab
 	all := maps.Clone(labels)
 	all[labelManaged] = kubernetes.FieldManager
 	delete(all, LabelNamespace)
-	var jobs *batchv1.JobList
-	err := kubernetes.Retry(ctx, func(ctx context.Context) (err error) {
-		jobs, err = c.Typed.BatchV1().Jobs(namespace).List(ctx, metav1.ListOptions{
-			LabelSelector: fields.Set(all).String() + "," + labelComponent + "!=" + guard + "," + labelRun + "!=" + run})
-		return err
-	})
+	selector := fields.Set(all).String() + "," + labelComponent + "!=" + guard + "," + labelRun + "!=" + run
+	jobs, err := objects.ListSome(ctx, c.Typed.BatchV1().Jobs(namespace).List, selector)
 	if err != nil {
 		return fmt.Errorf("look for the Jobs of an earlier run in namespace %s: %w", namespace, err)
 	}
