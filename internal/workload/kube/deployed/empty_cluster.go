@@ -17,13 +17,14 @@ func (v *NextVersion) MissingInEmptyCluster(namespace string) (missing []string)
 	r := &Reader{original: Target{Namespace: namespace}, next: v.inNamespace(namespace), undeployed: true}
 	r.Initial = objects.Of(v.Workload.Object)
 	pod := r.Template()
-	need := func(kind, name string, optional *bool) {
-		if _, found := r.next.Find(kind, name); !found && (optional == nil || !*optional) {
-			missing = lists.AppendNew(missing, kind+" "+name)
+	need := func(secret bool, name string, optional *bool) (map[string]string, bool) {
+		if _, found := r.next.Find(sourceKind(secret), name); !found && (optional == nil || !*optional) {
+			missing = lists.AppendNew(missing, sourceName(secret, name))
 		}
+		return nil, true
 	}
 	for _, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
-		forEachSource(c, need)
+		(&containerSettings{Container: c}).addVariables(need, namespace)
 	}
 	for _, host := range r.Hosts(context.Background(), r.manifestSources(), pod.Spec, pod.Spec).Named {
 		leadsToOtherPods := func(s core.Service) bool {
@@ -34,23 +35,4 @@ func (v *NextVersion) MissingInEmptyCluster(namespace string) (missing []string)
 		}
 	}
 	return missing
-}
-
-// forEachSource calls visit for each ConfigMap and Secret from which the container takes variables.
-func forEachSource(c core.Container, visit func(kind, name string, optional *bool)) {
-	for _, from := range c.EnvFrom {
-		if ref := from.ConfigMapRef; ref != nil {
-			visit(ConfigMapKind, ref.Name, ref.Optional)
-		}
-		if ref := from.SecretRef; ref != nil {
-			visit(SecretKind, ref.Name, ref.Optional)
-		}
-	}
-	for _, variable := range c.Env {
-		if from := variable.ValueFrom; from != nil && from.ConfigMapKeyRef != nil {
-			visit(ConfigMapKind, from.ConfigMapKeyRef.Name, from.ConfigMapKeyRef.Optional)
-		} else if from != nil && from.SecretKeyRef != nil {
-			visit(SecretKind, from.SecretKeyRef.Name, from.SecretKeyRef.Optional)
-		}
-	}
 }
