@@ -45,6 +45,14 @@ func ContainerStatuses(p *corev1.Pod) []corev1.ContainerStatus {
 	return slices.DeleteFunc(all, func(s corev1.ContainerStatus) bool { return IsCountersSidecar(s.Name) })
 }
 
+// Restarts returns the sum of the restarts of the Pod's containers.
+func Restarts(pod *corev1.Pod) (sum int32) {
+	for _, s := range ContainerStatuses(pod) {
+		sum += s.RestartCount
+	}
+	return sum
+}
+
 // ContainerID returns "0123" for "containerd://0123".
 func ContainerID(id string) string {
 	if _, bare, found := strings.Cut(id, "://"); found {

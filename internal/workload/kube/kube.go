@@ -153,7 +153,7 @@ func (k *Kube) keeps(settings trial.Settings) bool {
 	return before != nil && len(pods) == len(*before) && len(pods) == cmp.Or(k.ScaledTo, len(pods)) &&
 		slices.Equal(k.TrialSettings, settings) &&
 		!slices.ContainsFunc(pods, func(p *core.Pod) bool {
-			return restartsOf(p) > 0 || !slices.Contains(*before, p.UID)
+			return kubernetes.Restarts(p) > 0 || !slices.Contains(*before, p.UID)
 		}) &&
 		deployed.ProgressOf(k.target, now.object, now.pods, k.mark).Done() && len(foreign(now.object, now.gone)) == 0 &&
 		len(k.ReadBack(pods)) == 0

@@ -171,7 +171,7 @@ func (p *Production) look(ctx context.Context) (why, err error) {
 	p.short = p.short || why != nil
 	for uid, pod := range now {
 		if !kubernetes.Leaving(pod) {
-			p.seen[uid] = served{pod.Name, !deployed.ReadySince(pod).IsZero(), restartsOf(pod)}
+			p.seen[uid] = served{pod.Name, !deployed.ReadySince(pod).IsZero(), kubernetes.Restarts(pod)}
 		}
 	}
 	return why, nil
@@ -193,7 +193,7 @@ func (was served) worse(pod *core.Pod) string {
 	switch {
 	case kubernetes.Leaving(pod) || !was.ready:
 		return ""
-	case restartsOf(pod) > was.restarts:
+	case kubernetes.Restarts(pod) > was.restarts:
 		return fmt.Sprintf("live Pod %s restarted", pod.Name)
 	case deployed.ReadySince(pod).IsZero():
 		return fmt.Sprintf("live Pod %s is no longer Ready", pod.Name)
@@ -210,19 +210,12 @@ func (was served) killedSince(pod *core.Pod) (container string) {
 			!end.FinishedAt.Time.Before(newest) {
 			newest = end.FinishedAt.Time
 			container = s.Name
-			if end.Reason != "OOMKilled" || (s.State.Running != nil && restartsOf(pod) == was.restarts) {
+			if end.Reason != "OOMKilled" || (s.State.Running != nil && kubernetes.Restarts(pod) == was.restarts) {
 				container = ""
 			}
 		}
 	}
 	return container
-}
-
-func restartsOf(pod *core.Pod) (n int32) {
-	for _, s := range kubernetes.ContainerStatuses(pod) {
-		n += s.RestartCount
-	}
-	return n
 }
 
 // fewer returns a message with the number of Ready Pods if the original workload lacks more Pods than at the start of

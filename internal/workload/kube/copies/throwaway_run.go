@@ -136,9 +136,9 @@ func (k *Copy) awaitThrowaways(ctx context.Context, workloads []*throwaway, befo
 				routed = time.Now().Add(routedWithin)
 			}
 			if t.restarts == notReadyYet {
-				earlier = restartsOf(pod)
+				earlier = kubernetes.Restarts(pod)
 			}
-			t.restarts = restartsOf(pod)
+			t.restarts = kubernetes.Restarts(pod)
 			switch {
 			case !deployed.ReadySince(pod).IsZero():
 				return true, nil
@@ -222,7 +222,7 @@ func (k *Copy) CheckThrowaways(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if (t.restarts != notReadyYet && restartsOf(pod) > t.restarts) || pod.Status.Phase == core.PodFailed {
+		if (t.restarts != notReadyYet && kubernetes.Restarts(pod) > t.restarts) || pod.Status.Phase == core.PodFailed {
 			return k.failure(ctx, t, pod, "ended during the test, so the trial says nothing about the copy")
 		}
 	}
@@ -272,14 +272,6 @@ func (k *Copy) listPods(ctx context.Context, selector string) ([]core.Pod, error
 		return nil, err
 	}
 	return list.Items, nil
-}
-
-// restartsOf returns the sum of the restarts of the Pod's containers.
-func restartsOf(pod *core.Pod) (sum int32) {
-	for _, s := range kubernetes.ContainerStatuses(pod) {
-		sum += s.RestartCount
-	}
-	return sum
 }
 
 // isStuck reports whether the Pod has a container that will not start, however long one waits.
