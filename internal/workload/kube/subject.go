@@ -55,11 +55,12 @@ func (k *Kube) Client() *kubernetes.Client { return k.client }
 // Store returns the objects that have the kind and the namespace of the target.
 func (k *Kube) Store() objects.Store { return k.objects }
 
-// ReserveWith makes Reserve take the Lease by calling acquire.
-func (k *Kube) ReserveWith(acquire Acquirer) { k.reserve = acquire }
+// Expire gives the run's Lease a deadline, so that if this run dies, the cluster deletes the copy and every other
+// object that the Lease owns. Call it before Reserve.
+func (k *Kube) Expire(d kubernetes.Deadline) { k.reserve = d.Acquire }
 
-// LeaseOwner returns the reference that makes the run's Lease the owner of an object. Call Reserve first.
-func (k *Kube) LeaseOwner() meta.OwnerReference { return k.lease.Owner() }
+// Owner returns the owner references that make the run's Lease the owner of an object. Call Reserve first.
+func (k *Kube) Owner() []meta.OwnerReference { return []meta.OwnerReference{k.lease.Owner()} }
 
 // OtherPods returns the limits of the run's other Pods in the namespace, as in Options.OtherPods.
 func (k *Kube) OtherPods() core.ResourceList { return k.options.OtherPods }

@@ -7,7 +7,6 @@ import (
 
 	core "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
@@ -167,13 +166,6 @@ func (k *Copy) Reclaim(ctx context.Context) error {
 	}
 	return k.RecoverEarlier(ctx)
 }
-
-// Expire gives the run's Lease a deadline, so that if this run dies, the cluster deletes the copy and every other
-// object that the Lease owns. Call it before Reserve.
-func (k *Copy) Expire(d kubernetes.Deadline) { k.ReserveWith(d.Acquire) }
-
-// Owner returns the owner references that make the run's Lease the owner of an object. Call Reserve first.
-func (k *Copy) Owner() []meta.OwnerReference { return []meta.OwnerReference{k.LeaseOwner()} }
 
 // Prepare creates the copy, without Pods so far, and starts to watch it.
 func (k *Copy) Prepare(ctx context.Context) error {
