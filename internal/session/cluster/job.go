@@ -108,7 +108,7 @@ func (j *Job) inspect(ctx context.Context, c connection, file scenarios.File) (e
 		j.Known = append(j.Known, w.Configured(ctx)...)
 		j.HasRun = w.HasRun()
 	}
-	j.Snapshot, err = snapshot.OfJob(c.client, w.Object().Unstructured)
+	j.Snapshot, err = snapshot.OfJob(c.client, w.Tested())
 	j.Snapshot.Workload.Fargate = w.OnFargate(ctx)
 	return err
 }

@@ -218,7 +218,7 @@ func (s *Survey) withHistories(ctx context.Context, from Sources) ([]workload, e
 		serving := listed.Serving()
 		t, w := serving.Original(), workload{Listed: listed, from: from}
 		w.scanned = cmp.Or(scanned[nameOf(t)], &ranking.Workload{})
-		w.around, w.unread = s.around.Of(w.Object(), serving.NewestPod())
+		w.around, w.unread = s.around.Of(w.Tested(), serving.NewestPod())
 		w.decision, w.mistake = w.Decision(s.namespaces[t.Namespace])
 		w.running = RunningOf(t, serving.Pods, len(w.around.HPAs)+len(w.around.ScaledObjects) > 0)
 		return w

@@ -125,9 +125,6 @@ func runsAMonth(schedule string) (runs float64) {
 	return runs / 12
 }
 
-// Object returns the original Job or CronJob, in the shape that deployed.ReadJob gives it.
-func (k *JobCopy) Object() objects.Object { return k.Initial }
-
 // LastRuns reads the runs of the original that the cluster still has. It returns how long one Pod took in the longest
 // completed run, or 0 if that is not known, and the OOM kills of all runs.
 func (k *JobCopy) LastRuns(ctx context.Context) (longest time.Duration, kills []trial.LiveUse) {

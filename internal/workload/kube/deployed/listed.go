@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	core "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
@@ -64,9 +63,6 @@ func listSelected(ctx context.Context, c *kubernetes.Client, namespace, selector
 	}
 	return all, errors.Join(missing...)
 }
-
-// Object returns the workload as the cluster listed it.
-func (l *Listed) Object() unstructured.Unstructured { return l.Initial.Unstructured }
 
 // NewestPod returns the most recently created of the workload's running Pods, or nil if no Pod runs.
 func (l *Listed) NewestPod() (newest *core.Pod) {
