@@ -8,32 +8,37 @@ import (
 	"slices"
 	"strings"
 
+	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // changedBy returns the field manager other than Plimsoll that last wrote the value at p, and the time of the write if
 // that is known. It returns "" if the manager is unknown.
 func changedBy(object map[string]any, p objects.Path) string {
-	u := unstructured.Unstructured{Object: object}
-	for _, m := range u.GetManagedFields() {
-		if m.FieldsV1 == nil || m.Manager == kubernetes.FieldManager {
-			continue
-		}
-		var fields map[string]any
-		if json.Unmarshal(m.FieldsV1.GetRawBytes(), &fields) != nil || !owns(fields, p) {
-			continue
-		}
-		by := fmt.Sprintf("%q", m.Manager)
-		if m.Time != nil {
-			by += " at " + m.Time.UTC().Format("15:04:05 UTC")
-		}
-		return by
+	managers := managersOf(object, p)
+	if len(managers) == 0 {
+		return ""
 	}
-	return ""
+	by := fmt.Sprintf("%q", managers[0].Manager)
+	if at := managers[0].Time; at != nil {
+		by += " at " + at.UTC().Format("15:04:05 UTC")
+	}
+	return by
+}
+
+// managersOf returns the entries of managedFields, other than Plimsoll's, that own the field at p.
+func managersOf(object map[string]any, p objects.Path) []meta.ManagedFieldsEntry {
+	u := unstructured.Unstructured{Object: object}
+	return slices.DeleteFunc(u.GetManagedFields(), func(m meta.ManagedFieldsEntry) bool {
+		var fields map[string]any
+		return m.FieldsV1 == nil || m.Manager == kubernetes.FieldManager ||
+			json.Unmarshal(m.FieldsV1.GetRawBytes(), &fields) != nil || !owns(fields, p)
+	})
 }
 
 // ownerName returns the name under which an entry of managedFields is recorded, such as "Update kubectl-create" or
@@ -48,18 +53,9 @@ func ownerName(operation, subresource, manager any) string {
 // fieldOwners returns the field managers, other than Plimsoll, that own the field at p. Writing a field takes the
 // ownership away from these managers. Restoring gives the ownership back, so that their next apply works as before.
 func fieldOwners(object map[string]any, p objects.Path) []string {
-	var all []string
-	u := unstructured.Unstructured{Object: object}
-	for _, m := range u.GetManagedFields() {
-		var fields map[string]any
-		if m.FieldsV1 == nil || m.Manager == kubernetes.FieldManager {
-			continue
-		}
-		if json.Unmarshal(m.FieldsV1.GetRawBytes(), &fields) == nil && owns(fields, p) {
-			all = append(all, ownerName(m.Operation, m.Subresource, m.Manager))
-		}
-	}
-	return all
+	return lists.Map(managersOf(object, p), func(m meta.ManagedFieldsEntry) string {
+		return ownerName(m.Operation, m.Subresource, m.Manager)
+	})
 }
 
 // fieldNames returns the elements of p in the notation of managedFields (structured-merge-diff,
@@ -78,14 +74,8 @@ func fieldNames(p objects.Path) []string {
 }
 
 func owns(fields map[string]any, p objects.Path) bool {
-	for _, name := range fieldNames(p) {
-		next, ok := fields[name].(map[string]any)
-		if !ok {
-			return false
-		}
-		fields = next
-	}
-	return true
+	_, isOwned := objects.Path(fieldNames(p)).At(fields).(map[string]any)
+	return isOwned
 }
 
 // own adds the path p to fields, which is the set of fields that one manager owns. When an owned field gets its first
