@@ -3,6 +3,7 @@ package copies
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -70,12 +71,7 @@ func (k *Copy) planThrowaways(ctx context.Context, sources deployed.SettingSourc
 // countInQuotas adds the limits of a Pod to those of the run's other Pods, so that the search leaves room for the Pod.
 func (k *Copy) countInQuotas(spec core.PodSpec) {
 	limits := resources.PodLimits(&core.Pod{Spec: spec}, resources.PodResourcesOptions{})
-	for name, other := range k.OtherPods() {
-		sum := limits[name]
-		sum.Add(other)
-		limits[name] = sum
-	}
-	k.SetOtherPods(limits)
+	k.SetOtherPods(addResources(limits, k.OtherPods(), slices.Collect(maps.Keys(k.OtherPods()))...))
 }
 
 // twinsOf returns the twins that select the workload.
