@@ -10,11 +10,10 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
@@ -43,8 +42,6 @@ func learnedFile(row reports.FleetRow) string {
 
 // learnAll prepares the search of each member that has no file. The row of one that can't be tested gets the reason.
 func (r *batch) learnAll(ctx context.Context, notInBulk map[id]string) error {
-	var group errgroup.Group
-	group.SetLimit(learnedAtOnce)
 	var unknown []*member
 	for i := range r.members {
 		if m := &r.members[i]; m.row.File == "" && !m.isSkipped() {
@@ -54,13 +51,11 @@ func (r *batch) learnAll(ctx context.Context, notInBulk map[id]string) error {
 	if len(unknown) > 0 {
 		r.tell.Notice("looking at the requests of " + units.Count(len(unknown), "workload"))
 	}
-	for _, m := range unknown {
-		group.Go(func() error {
-			r.learn(ctx, m, r.learning(m), notInBulk[m.id()])
-			return ctx.Err()
-		})
-	}
-	err := group.Wait()
+	errs := lists.Each(unknown, learnedAtOnce, func(_ int, m *member) error {
+		r.learn(ctx, m, r.learning(m), notInBulk[m.id()])
+		return ctx.Err()
+	})
+	err := cmp.Or(errs...)
 	if err == nil && !r.each.Yes {
 		err = r.askForPaths(ctx, slices.DeleteFunc(unknown, func(m *member) bool { return !m.isSilent }))
 	}

@@ -17,8 +17,6 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
@@ -139,17 +137,13 @@ func (s *Survey) Propose(ctx context.Context, from Sources) (ranking.Ranking, er
 	}
 	proposals := make([]trial.Proposal, len(all))
 	pasts := make([]ranking.Past, len(all))
-	var group errgroup.Group
-	group.SetLimit(workloadsAtOnce)
-	for i, w := range all {
-		group.Go(func() error {
-			proposals[i], pasts[i] = w.propose(ctx)
-			proposals[i].LastKill = lastKill(pasts[i], s.Reading.At)
-			proposals[i] = s.leaveToOthers(w, proposals[i])
-			return nil
-		})
-	}
-	_ = group.Wait()        // each proposal says what it lacks
+	// Each proposal says what it lacks.
+	_ = lists.Each(all, workloadsAtOnce, func(i int, w workload) error {
+		proposals[i], pasts[i] = w.propose(ctx)
+		proposals[i].LastKill = lastKill(pasts[i], s.Reading.At)
+		proposals[i] = s.leaveToOthers(w, proposals[i])
+		return nil
+	})
 	for i, w := range all { // a workload shares its row of the reading with Flagger's copy
 		w.scanned.Past = pasts[i]
 		w.scanned.IsLeft = proposals[i].Left != ""

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
@@ -84,20 +82,18 @@ func Batch(ctx context.Context, c BatchConfig, listen event.Listener) (productio
 	}
 	listen.Notice("Reading the history of " + units.Count(len(members), "workload"))
 	verdicts := make([]production.Verified, len(members))
-	var group errgroup.Group
-	group.SetLimit(maxParallel)
-	for i, m := range members {
+	for _, m := range members {
 		if !m.Shown {
 			const partly = "%s/%s is judged only from its oldest revision, made %s, because the earlier ones are gone"
 			age := units.Ago(time.Since(m.At))
 			batch.Unread = append(batch.Unread, fmt.Sprintf(partly, m.Namespace, objectName(m.Target), age))
 		}
-		group.Go(func() error {
-			verdicts[i] = c.verifyMember(ctx, client, metrics, m)
-			return nil
-		})
 	}
-	_ = group.Wait() // each verdict says what it lacks
+	// Each verdict says what it lacks.
+	_ = lists.Each(members, maxParallel, func(i int, m member) error {
+		verdicts[i] = c.verifyMember(ctx, client, metrics, m)
+		return nil
+	})
 	for _, v := range verdicts {
 		batch.Add(v)
 	}
