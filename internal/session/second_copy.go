@@ -2,13 +2,19 @@ package session
 
 import (
 	"context"
+	"errors"
+	"path/filepath"
 	"slices"
 
+	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/session/testbed"
+	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // planSecondCopy adds the copy of the version before to the plan of a check, so that the user agrees to both copies.
@@ -26,9 +32,19 @@ func (r *run) fitsSecondCopy(before subject.Before) bool {
 	return before.Subject.InCluster() && t.Queue == nil && (!sharesState || r.bed.SharesNothing)
 }
 
-// openSecondCopy makes the version before ready for trials, and returns its testbed and the header of its run log.
-// The user has agreed to that in the plan of the tested version.
-func (r *run) openSecondCopy(ctx context.Context, before *subject.Before) (*testbed.Testbed, runlog.Header, error) {
+// secondCopy gives a check the testbed of the version before, and keeps the run log of that version.
+type secondCopy struct {
+	tested *run
+	before *subject.Before
+	// header is set once the version before has been open.
+	header runlog.Header
+}
+
+// open makes the version before ready for trials, and keeps the header of its run log. The user has agreed to that in
+// the plan of the tested version.
+func (c *secondCopy) open(ctx context.Context) (baseline.Version, error) {
+	r := c.tested
+	before := c.before
 	plan := r.plan
 	plan.BesideBranch = false
 	plan.BesideDeployed = false
@@ -40,7 +56,7 @@ func (r *run) openSecondCopy(ctx context.Context, before *subject.Before) (*test
 	}
 	bed, err := opener.Open(ctx, before.Subject, plan)
 	if err != nil {
-		return nil, runlog.Header{}, err
+		return baseline.Version{}, err
 	}
 	if first := r.bed.OutsideCalls; first != nil && bed.OutsideCalls != nil {
 		r.bed.OutsideCalls = func() []string { return withSecondCopy(first(), bed.OutsideCalls()) }
@@ -48,7 +64,25 @@ func (r *run) openSecondCopy(ctx context.Context, before *subject.Before) (*test
 	if r.Learned != nil { // the first trial may have dropped a route
 		bed.SetLoad(r.bed.File)
 	}
-	return bed, r.newRun(&before.Subject, plan, bed).newHeader(), nil
+	c.header = r.newRun(&before.Subject, plan, bed).newHeader()
+	return baseline.Version{
+		Goal: bed.Goal, Runner: bed.Runner, Clock: bed.Clock, EndLoadsAt: bed.EndLoadsAt, Close: bed.Close,
+	}, nil
+}
+
+// saveLog writes the trials of the version before into the folder of the check.
+func (c *secondCopy) saveLog(trials []trial.Trial) error {
+	if len(trials) == 0 {
+		return nil
+	}
+	log, err := runlog.Create(filepath.Join(c.tested.folder, reportdir.BeforeLogName), c.header)
+	if err != nil {
+		return err
+	}
+	for _, t := range redact.Value(c.tested.Secrets, trials) {
+		err = errors.Join(err, log.Append(t))
+	}
+	return errors.Join(err, log.Close())
 }
 
 // withSecondCopy returns the warnings about the first copy, and those that only the second copy has.
