@@ -119,11 +119,7 @@ type Abilities struct {
 
 // Open inspects the workload of file, shows the plan, asks, and takes the workload over. The caller calls Close, unless Open fails.
 func Open(ctx context.Context, request Request, file scenarios.File) (*Testbed, error) {
-	c, err := request.connect(ctx, &file)
-	if err != nil {
-		return nil, err
-	}
-	found, err := c.inspect(ctx, file)
+	found, err := request.inspect(ctx, file)
 	if err != nil {
 		return nil, err
 	}

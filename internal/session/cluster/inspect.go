@@ -34,7 +34,11 @@ type inspection struct {
 }
 
 // inspect finds out what there is and what the run may do. It changes nothing, apart from a set-up that the user asked for.
-func (c connection) inspect(ctx context.Context, file scenarios.File) (inspection, error) {
+func (r Request) inspect(ctx context.Context, file scenarios.File) (inspection, error) {
+	c, err := r.connect(ctx, &file)
+	if err != nil {
+		return inspection{}, err
+	}
 	i, err := c.openSubject(ctx, file)
 	if err == nil {
 		err = i.setGoal(ctx)

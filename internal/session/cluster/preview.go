@@ -10,11 +10,7 @@ import (
 
 // Preview changes nothing. It returns the lines of the plan that differ between workloads, or why Open would fail.
 func Preview(ctx context.Context, request Request, file scenarios.File) ([]string, error) {
-	c, err := request.connect(ctx, &file)
-	if err != nil {
-		return nil, err
-	}
-	found, err := c.inspect(ctx, file)
+	found, err := request.inspect(ctx, file)
 	if err != nil {
 		return nil, err
 	}
