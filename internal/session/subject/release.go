@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"os"
 	"path/filepath"
 	"slices"
 
@@ -96,11 +95,8 @@ var errOneWorkload = errors.New(
 // besideManifests returns the path for a scenario file of this name. If the current folder is the folder of the
 // manifests, the file goes into a hidden folder, because "kubectl apply -f ." would stumble over it.
 func (c Config) besideManifests(name string) string {
-	here, _ := os.Stat(".") // SameFile is false for nil
-	for _, path := range c.Release.Manifests {
-		if there, _ := os.Stat(path); os.SameFile(here, there) {
-			return filepath.Join(".plimsoll.d", name)
-		}
+	if slices.ContainsFunc(c.Release.Manifests, func(path string) bool { return isSameFile(".", path) }) {
+		return filepath.Join(".plimsoll.d", name)
 	}
 	return name
 }
