@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/client-go/dynamic"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
@@ -92,12 +91,11 @@ func ReadAsDeployed(ctx context.Context, c *kubernetes.Client, w unstructured.Un
 
 // list all objects of one kind; none if the kind is not installed.
 func list(ctx context.Context, c *kubernetes.Client, resource schema.GroupVersionResource, namespace string) ([]unstructured.Unstructured, error) {
-	var api dynamic.ResourceInterface = c.Dynamic.Resource(resource)
 	where := resource.Resource
 	if namespace != "" {
-		api, where = c.Dynamic.Resource(resource).Namespace(namespace), where+" in namespace "+namespace
+		where += " in namespace " + namespace
 	}
-	all, err := kubernetes.Paged(ctx, api.List, "")
+	all, err := kubernetes.Paged(ctx, c.Dynamic.Resource(resource).Namespace(namespace).List, "")
 	switch {
 	case err == nil:
 		return all.Items, nil
