@@ -184,7 +184,7 @@ func usesLoops(plan Plan) bool {
 
 func newEngines(ctx context.Context, run *runState, t *traffic, recorders []*recorder) ([]engine, error) {
 	if !usesLoops(run.plan) {
-		return newWorkerPools(ctx, run, t, recorders)
+		return newLibraryEngines(ctx, run, t, recorders[0])
 	}
 	methods, err := newGRPCMethods(ctx, run, t)
 	if err != nil {
@@ -194,7 +194,9 @@ func newEngines(ctx context.Context, run *runState, t *traffic, recorders []*rec
 	for i, r := range recorders {
 		l, err := newEventLoop(run, t.clone(), r, i)
 		if err != nil {
-			closeAll(loops)
+			for _, made := range loops {
+				made.close()
+			}
 			return nil, err
 		}
 		if multiplexed(run.plan.Traffic) {

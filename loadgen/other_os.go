@@ -7,7 +7,7 @@ import "context"
 func usesLoops(Plan) bool { return false }
 
 func newEngines(ctx context.Context, run *runState, t *traffic, recorders []*recorder) ([]engine, error) {
-	return newWorkerPools(ctx, run, t, recorders)
+	return newLibraryEngines(ctx, run, t, recorders[0])
 }
 
 func readProcessCounters() processCounters { return processCounters{} }

@@ -43,30 +43,19 @@ func newClient(ctx context.Context, run *runState, t *traffic) (client, error) {
 	return nil, fmt.Errorf("no such protocol: %q", run.plan.Traffic.Protocol)
 }
 
-func newWorkerPools(ctx context.Context, run *runState, t *traffic, recorders []*recorder) ([]engine, error) {
-	pools := make([]engine, 0, len(recorders))
-	for i, r := range recorders {
-		cloned := t.clone()
-		client, err := newClient(ctx, run, cloned)
-		if err != nil {
-			closeAll(pools)
-			return nil, err
-		}
-		p, err := newPacer()
-		if err != nil {
-			client.close()
-			closeAll(pools)
-			return nil, err
-		}
-		pools = append(pools, newWorkerPool(run, cloned, r, i, client, p))
+// newLibraryEngines returns one worker pool, because its goroutines spread over the cores by themselves.
+func newLibraryEngines(ctx context.Context, run *runState, t *traffic, r *recorder) ([]engine, error) {
+	t = t.clone()
+	client, err := newClient(ctx, run, t)
+	if err != nil {
+		return nil, err
 	}
-	return pools, nil
-}
-
-func closeAll(engines []engine) {
-	for _, e := range engines {
-		e.close()
+	p, err := newPacer()
+	if err != nil {
+		client.close()
+		return nil, err
 	}
+	return []engine{newWorkerPool(run, t, r, 0, client, p)}, nil
 }
 
 // newWorkerPool owns client and p.
