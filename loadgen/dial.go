@@ -16,6 +16,7 @@ import (
 	"golang.org/x/net/http2"
 
 	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -102,9 +103,7 @@ func (e *endpoint) keepFamily(ctx context.Context, r *resolved) {
 }
 
 func accepts(ctx context.Context, address netip.AddrPort) bool {
-	ctx, cancel := context.WithTimeout(ctx, connectWithin)
-	defer cancel()
-	conn, err := new(net.Dialer).DialContext(ctx, "tcp", address.String())
+	conn, err := (&net.Dialer{Timeout: connectWithin}).DialContext(ctx, "tcp", address.String())
 	if err != nil {
 		return false
 	}
@@ -115,14 +114,7 @@ func accepts(ctx context.Context, address netip.AddrPort) bool {
 const resolveEvery = 5 * time.Second
 
 func keepResolving(ctx context.Context, endpoints []*endpoint) {
-	ticker := time.NewTicker(resolveEvery)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C:
-		}
+	for sleep.For(ctx, resolveEvery) {
 		for _, e := range endpoints {
 			if !e.fixed() {
 				e.resolve(ctx)

@@ -340,16 +340,9 @@ func (h *histogram) atRank(rank int64) (time.Duration, bool) {
 // floor returns the lower end of t's bucket.
 func (h *histogram) floor(t time.Duration) time.Duration {
 	// A bucket spans 2^shift ns, at least 512. Each doubling has 2·10^digits of them, rounded up to a power of two.
-	shift := max(bits.Len64(uint64(t))-bits.Len64(uint64(2*pow10(h.counts.SignificantFigures())-1)), 9)
+	buckets := 2 * uint64(math.Pow10(int(h.counts.SignificantFigures())))
+	shift := max(bits.Len64(uint64(t))-bits.Len64(buckets-1), 9)
 	return t >> shift << shift
-}
-
-func pow10(n int64) int64 {
-	p := int64(1)
-	for range n {
-		p *= 10
-	}
-	return p
 }
 
 // narrowest is the width in ns of the first buckets. All others begin at a multiple of it.

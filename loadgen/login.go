@@ -6,7 +6,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net"
 	"net/http"
 	"net/url"
 	"slices"
@@ -67,9 +66,8 @@ func newLogin(plan Plan, t *traffic) (*login, error) {
 		if err != nil {
 			return nil, err
 		}
-		port := cmp.Or(u.Port(), defaultPort(u.Scheme))
 		plan.Traffic.URL, plan.Traffic.Protocol, plan.Traffic.TLS.ServerName = l.URL, scenarios.HTTP1, ""
-		plan.Addresses = []string{net.JoinHostPort(u.Hostname(), port)}
+		plan.Addresses = []string{hostAndPort(u)}
 	}
 	plan.Traffic.FollowRedirects = false // the reply may be a redirect with the cookie
 	own := vocabulary{run: t.vocabulary.run, unique: t.vocabulary.unique, seed: t.vocabulary.seed}

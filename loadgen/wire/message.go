@@ -9,6 +9,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/input/packed"
@@ -103,10 +104,9 @@ func Split(r loadgen.Result) ([]Message, error) {
 	}
 	var all []Message
 	end := End{Sum: sha256.Sum256(whole)}
-	for rest := whole; len(rest) > 0; end.Parts++ {
-		n := min(len(rest), partSize)
-		all = append(all, Message{Part: &Part{rest[:n]}})
-		rest = rest[n:]
+	for part := range slices.Chunk(whole, partSize) {
+		all = append(all, Message{Part: &Part{part}})
+		end.Parts++
 	}
 	return append(all, Message{End: &end}), nil
 }
