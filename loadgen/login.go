@@ -13,6 +13,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/sleep"
@@ -139,23 +141,18 @@ func (l *login) taken() []string {
 
 // start logs all users in, and returns the first refusal.
 func (l *login) start(ctx context.Context) *Answer {
-	next := make(chan int)
 	var failed atomic.Pointer[Answer]
-	var working sync.WaitGroup
-	for range min(loginsAtOnce, len(l.users)) {
-		working.Go(func() {
-			for i := range next {
-				if a := l.logInPatiently(ctx, i); !a.Expected {
-					failed.CompareAndSwap(nil, &a)
-				}
+	var working errgroup.Group
+	working.SetLimit(loginsAtOnce)
+	for i := 0; i < len(l.users) && failed.Load() == nil; i++ {
+		working.Go(func() error {
+			if a := l.logInPatiently(ctx, i); !a.Expected {
+				failed.CompareAndSwap(nil, &a)
 			}
+			return nil
 		})
 	}
-	for i := 0; i < len(l.users) && failed.Load() == nil; i++ {
-		next <- i
-	}
-	close(next)
-	working.Wait()
+	_ = working.Wait() // no log-in returns an error
 	return failed.Load()
 }
 
