@@ -18,33 +18,18 @@ type entry struct {
 	Bytes []byte `json:"bytes"`
 }
 
-// inbox holds the entries of an Agent that come over a stream.
-type inbox struct {
-	mu      sync.Mutex
-	entries map[string][]byte
-}
-
-func (b *inbox) entry(name string) ([]byte, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if bytes, found := b.entries[name]; found {
-		return bytes, nil
-	}
-	return nil, os.ErrNotExist
-}
-
-func (b *inbox) put(e entry) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.entries[e.Name] = e.Bytes
-}
-
 // Serve is Run with entries from in, until in ends. It answers each with the time.
 func (a Agent) Serve(ctx context.Context, in io.Reader) error {
 	ctx, end := context.WithCancel(ctx)
 	defer end()
-	box, out := &inbox{entries: map[string][]byte{}}, messages{wire.NewRowWriter(a.Out)}
-	a.Entry = box.entry
+	out := messages{wire.NewRowWriter(a.Out)}
+	var entries sync.Map // the bytes of each entry, by its name
+	a.Entry = func(name string) ([]byte, error) {
+		if bytes, found := entries.Load(name); found {
+			return bytes.([]byte), nil
+		}
+		return nil, os.ErrNotExist
+	}
 	var problem error
 	var reading sync.WaitGroup
 	reading.Go(func() {
@@ -54,7 +39,7 @@ func (a Agent) Serve(ctx context.Context, in io.Reader) error {
 			if err := packed.Decode(content, &e); err != nil {
 				return false, err
 			}
-			box.put(e)
+			entries.Store(e.Name, e.Bytes)
 			return false, out.write(wire.Message{Tick: &wire.Tick{}})
 		})
 	})
