@@ -50,10 +50,7 @@ func loadKeys() []string { return []string{"traffic", "scenarios", "slos"} }
 // topFields are the keys of the file with this top node.
 func topFields(d *draft, top node) []field {
 	fields := fileFields(d)
-	for i := 0; i < len(top.Content); i += 2 {
-		if top.Content[i].Value != "job" {
-			continue
-		}
+	if entry(top.Node, "job") != nil {
 		for at, f := range fields {
 			fields[at].required = f.required && !slices.Contains(loadKeys(), f.key)
 		}

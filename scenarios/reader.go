@@ -330,17 +330,9 @@ func variants(to any, title string, tables func() []variant) value {
 }
 
 func choose(n node, tables []variant) (fields []field, known bool) {
-	for i := 0; i+1 < len(n.Content) && n.Kind == yaml.MappingNode; i += 2 {
-		if n.Content[i].Value != "kind" {
-			continue
-		}
-		for _, v := range tables {
-			if v.kind == n.Content[i+1].Value {
-				return v.fields, true
-			}
-		}
-	}
-	return nil, false
+	kind := entry(n.Node, "kind")
+	chosen, known := lists.Find(tables, func(v variant) bool { return kind != nil && v.kind == kind.Value })
+	return chosen.fields, known
 }
 
 // union lets a mapping without a valid kind be checked for other problems.

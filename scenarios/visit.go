@@ -85,30 +85,20 @@ func hitsValue(to *[]Hit) value {
 
 // countSteps returns 0 for a mapping without the key steps. With the key it returns at least 1, whatever its value is.
 func countSteps(n *yaml.Node) int {
-	if steps := stepsIn(n); steps != nil {
+	if steps := entry(n, "steps"); steps != nil {
 		return max(len(steps.Content), 1)
 	}
 	return 0
 }
 
-// stepsIn returns the value of the key steps, or nil if n has no such key.
-func stepsIn(n *yaml.Node) *yaml.Node {
-	for i := 0; n.Kind == yaml.MappingNode && i+1 < len(n.Content); i += 2 {
-		if n.Content[i].Value == "steps" {
-			return n.Content[i+1]
-		}
-	}
-	return nil
-}
-
 // pausesIn reports for each step of an entry whether the step has only a pause, and so is no request.
 // A visit needs a request, so in a visit that has nothing else, the first step counts as one.
-func pausesIn(entry *yaml.Node) []bool {
-	isPause := make([]bool, countSteps(entry))
+func pausesIn(n *yaml.Node) []bool {
+	isPause := make([]bool, countSteps(n))
 	if len(isPause) == 0 {
 		return nil
 	}
-	for i, step := range stepsIn(entry).Content {
+	for i, step := range entry(n, "steps").Content {
 		isPause[i] = step.Kind == yaml.MappingNode && len(step.Content) == 2 && step.Content[0].Value == "pause"
 	}
 	if countRequests(isPause) == 0 {
