@@ -151,18 +151,14 @@ func parseData(file string, text []byte, wanted []string) *dataReader {
 }
 
 func firstLineNotUTF8(text []byte) int {
-	line := 1
-	for len(text) > 0 {
-		c, size := utf8.DecodeRune(text)
-		if c == utf8.RuneError && size == 1 {
+	number := 1
+	for line := range bytes.Lines(text) {
+		if !utf8.Valid(line) {
 			break
 		}
-		if c == '\n' {
-			line++
-		}
-		text = text[size:]
+		number++
 	}
-	return line
+	return number
 }
 
 // maxDataProblems is per file: one mistake may make every line a problem.

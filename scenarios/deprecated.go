@@ -2,17 +2,11 @@ package scenarios
 
 // What older files say. They are read, with a warning that names the new way.
 
-func (r *reader) deprecated(n node, text string) {
-	if r.env.Warn != nil {
-		r.env.Warn(Problem{r.file, n.Line, n.Column, n.path, text})
-	}
-}
-
 func safetyField() field {
 	v := scalar(new(float64), percent(0.51, 0.999))
 	read := v.read
 	v.read = func(r *reader, n node) bool {
-		r.deprecated(n, "has no effect any more; remove it. tuning.headroom says what is added to the need")
+		r.warn(n, "has no effect any more; remove it. tuning.headroom says what is added to the need")
 		return read(r, n)
 	}
 	return field{key: "safety", value: v, doc: "Deprecated, and has no effect: use headroom."}
@@ -26,7 +20,7 @@ func startValue(to *Start) value {
 		if n.Value != "relaxed" {
 			return read(r, n)
 		}
-		r.deprecated(n, "relaxed is now called ample; write that")
+		r.warn(n, "relaxed is now called ample; write that")
 		*to = Ample
 		return true
 	}

@@ -3,6 +3,8 @@ package scenarios
 import (
 	"regexp"
 	"slices"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // Saved is one value of a reply. At most one of JSON, Header, Cookie and Form is given. With none, the value is the
@@ -74,9 +76,7 @@ func isSaved(all []Saved, name string) bool {
 func namesOf(all []Saved) []string {
 	var names []string
 	for _, s := range all {
-		if !slices.Contains(names, s.Name) {
-			names = append(names, s.Name)
-		}
+		names = lists.AppendNew(names, s.Name)
 	}
 	return names
 }

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"go.yaml.in/yaml/v4"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // A visit is an entry of traffic.hits that has steps. Traffic.Hits lists its steps one after the other, each with the
@@ -109,13 +111,7 @@ func pausesIn(n *yaml.Node) []bool {
 
 // countRequests returns how many steps of a visit are requests.
 func countRequests(isPause []bool) int {
-	count := 0
-	for _, pauses := range isPause {
-		if !pauses {
-			count++
-		}
-	}
-	return count
+	return lists.Count(isPause, func(pauses bool) bool { return !pauses })
 }
 
 // stepsValue reads a list of n steps. The function step returns the value for the step with that index.
