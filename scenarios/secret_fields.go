@@ -35,18 +35,13 @@ var jsonField = regexp.MustCompile(`"([^"\\]+)"\s*:\s*"((?:[^"\\]|\\.)*)"`)
 // secretsInBody are the fields of JSON or of a form that a service may echo one by one.
 func secretsInBody(h *Hit) (found []string) {
 	body := strings.TrimSpace(h.Body.Reveal())
+	field := jsonField
 	if h.isMultipart() {
-		for _, m := range multipartField.FindAllStringSubmatch(body, -1) {
-			if h.BodyMarked || holdsSecret(m[1], m[2]) {
-				found = append(found, secretParts(m[2], h.Data)...)
-			}
-		}
-		return found
-	}
-	if !strings.HasPrefix(body, "{") && !strings.HasPrefix(body, "[") {
+		field = multipartField
+	} else if !strings.HasPrefix(body, "{") && !strings.HasPrefix(body, "[") {
 		return secretsInForm(body, h.BodyMarked, h.Data)
 	}
-	for _, m := range jsonField.FindAllStringSubmatch(body, -1) {
+	for _, m := range field.FindAllStringSubmatch(body, -1) {
 		if h.BodyMarked || holdsSecret(m[1], m[2]) {
 			found = append(found, secretParts(m[2], h.Data)...)
 		}
