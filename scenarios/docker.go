@@ -108,7 +108,7 @@ func InitDocker(w Workload, g Guess) []byte {
 	}
 	return fill(initHead+source+initDocker+initTraffic+initDockerLoad+tuning, "IMAGE", strconv.Quote(w.Image), "LISTS", lists,
 		"CONTAINERS", containers.String(), "PORT", strconv.Itoa(w.Port), "BASE", assumption(g.Assumed),
-		"PATH", strconv.Quote(g.Path)+g.moreHits(""),
+		"HIT", initGet+strconv.Quote(g.Path)+g.moreHits(""),
 		"RATE", strconv.FormatFloat(g.Rate, 'f', -1, 64)+"/s", "SLOS", slos.String(), "TIME", "60m")
 }
 

@@ -25,7 +25,7 @@ func InitURL(text string) []byte {
 		text = u.Scheme + "://" + u.Host
 	}
 	base := "\n  # Where to send to; the paths of requests are added to it.\n  url: " + strconv.Quote(text)
-	return fill(initHead+initExternal+initTraffic+initLoad, "BASE", base, "PATH", strconv.Quote(hit))
+	return fill(initHead+initExternal+initTraffic+initLoad, "BASE", base, "HIT", initGet+strconv.Quote(hit))
 }
 
 // InitCommand writes a commented scenario file for a service that command starts in directory, seen from the file; empty: its own.
@@ -43,7 +43,8 @@ func initCommand(text string, command []string, directory string) []byte {
 	if len(secrets) > 0 {
 		directory += "\n      # Passwords and tokens are not in this file. Set " + strings.Join(secrets, ", ") + " in the environment."
 	}
-	return fill(text, "TIME", "30m", "RATE", "50/s", "BASE", "", "PATH", "/", "NAME", NameText(labelFor(command)), "COMMAND", strings.Join(quoted, ", "), "DIRECTORY", directory)
+	return fill(text, "TIME", "30m", "RATE", "50/s", "BASE", "", "HIT", initGet+"/",
+		"NAME", NameText(labelFor(command)), "COMMAND", strings.Join(quoted, ", "), "DIRECTORY", directory)
 }
 
 // fill replaces each @KEY@ of text in one pass, so that values are not searched for keys. Values must be YAML:
@@ -51,6 +52,9 @@ func initCommand(text string, command []string, directory string) []byte {
 func fill(text string, pairs ...string) []byte {
 	headroom := DefaultTuning().Headroom
 	pairs = append(pairs, "HEADROOM_CPU", percentText(headroom.CPU), "HEADROOM_MEMORY", percentText(headroom.Memory))
+	// The first value of a key counts, so these are defaults.
+	pairs = append(pairs, "ASSUMED", "", "PROTOCOL", string(HTTP1), "TIMEOUT", "timeout: 5s",
+		"HEADERS", "", "SOURCE", "")
 	for i := 0; i < len(pairs); i += 2 {
 		pairs[i] = "@" + pairs[i] + "@"
 	}
@@ -164,17 +168,19 @@ workload:
   startup: 30s
 `
 
+// initGet is followed by the path of the first request.
+const initGet = "method: GET\n      path: "
+
 const initTraffic = `
 # What is sent. Requests go out on a schedule, whether or not earlier ones were answered.
-traffic:@BASE@
+traffic:@BASE@@ASSUMED@
   # http/1.1, http/2 or grpc.
-  protocol: http/1.1
+  protocol: @PROTOCOL@
   # How long one request may take before it counts as an error.
-  timeout: 5s
-  hits:
+  @TIMEOUT@@HEADERS@
+  hits:@SOURCE@
     - name: main
-      method: GET
-      path: @PATH@
+      @HIT@
       # weight: 1
       # headers:
       #   Authorization: {env: API_TOKEN}
@@ -325,7 +331,7 @@ func InitObject(w Workload, g Guess) []byte {
 	if w.Port == 0 {
 		port = "# No container of it names a port; write the one that serves the traffic.\n  port: 8080"
 	}
-	hit := "method: GET\n      path: " + strconv.Quote(g.Path)
+	hit := initGet + strconv.Quote(g.Path)
 	if g.Protocol == GRPCP {
 		hit = "method: " + strconv.Quote(g.Path)
 	}
@@ -374,23 +380,7 @@ workload:
   containers:@CONTAINERS@
   # A replica that is not Ready by then has failed the trial.
   startup: @STARTUP@m
-
-# What is sent. Requests go out on a schedule, whether or not earlier ones were answered.
-traffic:@BASE@@ASSUMED@
-  # http/1.1, http/2 or grpc.
-  protocol: @PROTOCOL@
-  # How long one request may take before it counts as an error.
-  @TIMEOUT@@HEADERS@
-  hits:@SOURCE@
-    - name: main
-      @HIT@
-      # weight: 1
-      # headers:
-      #   Authorization: {env: API_TOKEN}
-      # body: '{"user": "{{.user}}"}'
-      # data: users.csv
-      # expect: {status: [200]}
-
+` + initTraffic + `
 # How much is sent. Set the rates to what your service has to carry at its peak, over all replicas.
 ` + initFitted + `
 # What must hold. Kills for memory and restarts fail a trial even without a line here.
