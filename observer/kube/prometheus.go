@@ -16,6 +16,7 @@ import (
 	prometheus "github.com/prometheus/client_golang/api/prometheus/v1"
 	"github.com/prometheus/common/model"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -147,9 +148,7 @@ func podMatchers(targets []observer.Target, pattern func(pod string) string) str
 	namespace, pods := "", []string{}
 	for _, t := range targets {
 		namespace = t.Pod.Namespace
-		if p := pattern(t.Pod.Name); !slices.Contains(pods, p) {
-			pods = append(pods, p)
-		}
+		pods = lists.AppendNew(pods, pattern(t.Pod.Name))
 	}
 	return fmt.Sprintf("namespace=%q,pod=~%q", namespace, strings.Join(pods, "|"))
 }

@@ -13,6 +13,7 @@ import (
 
 	metricsv1beta1 "k8s.io/metrics/pkg/apis/metrics/v1beta1"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -117,9 +118,13 @@ func (w *Watch) read(ctx context.Context) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.readings.add(rows, metrics)
-	w.readings.failed(err)
+	if err != nil {
+		w.readings.problems = lists.AppendNew(w.readings.problems, err.Error())
+	}
 	w.readings.note, w.readings.place = note, place
-	w.readings.metricsFailed(metricsErr)
+	if metricsErr != nil {
+		w.readings.notes = lists.AppendNew(w.readings.notes, "the metrics API was not recorded: "+metricsErr.Error())
+	}
 }
 
 // Stop waits until every running container has a sample from after the call, limited by Settle and ctx. Further calls
@@ -218,21 +223,6 @@ func insert[T any](all []T, x T, at, own func(T) time.Time) []T {
 	}
 	i, _ := slices.BinarySearchFunc(all, x, func(a, b T) int { return at(a).Compare(at(b)) })
 	return slices.Insert(all, i, x)
-}
-
-func (s *readings) failed(err error) {
-	if err != nil && !slices.Contains(s.problems, err.Error()) {
-		s.problems = append(s.problems, err.Error())
-	}
-}
-
-func (s *readings) metricsFailed(err error) {
-	if err == nil {
-		return
-	}
-	if text := "the metrics API was not recorded: " + err.Error(); !slices.Contains(s.notes, text) {
-		s.notes = append(s.notes, text)
-	}
 }
 
 // series returns the samples of all instances of a target in sequence.
