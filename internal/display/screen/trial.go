@@ -3,6 +3,7 @@ package screen
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -169,7 +170,8 @@ func (m Trials) load() []string {
 	half := m.width/2 - 1
 	rates, times := "requests  "+notKnown, "response time  "+notKnown
 	if s.At > 0 {
-		rates = fmt.Sprintf("%s offered · %s answered", units.Rate(whole(s.Offered)), units.Rate(whole(s.Throughput)))
+		rates = fmt.Sprintf("%s offered · %s answered",
+			units.Rate(math.Round(s.Offered)), units.Rate(math.Round(s.Throughput)))
 		if s.Failed > 0 {
 			rates += bad.Render(fmt.Sprintf(" · %d failed", s.Failed))
 		}
@@ -198,8 +200,6 @@ func (m Trials) load() []string {
 	return append(lines, "")
 }
 
-func whole(rate float64) float64 { return float64(int(rate + 0.5)) }
-
 func (m Trials) course(pick func(trial.Second) *float64, width, height int, colour lipgloss.Style) []string {
 	values := lists.Map(m.seconds, func(s trial.Second) value { return value{time.Time{}.Add(s.At), pick(s)} })
 	return chart(values, time.Time{}.Add(max(m.now.Planned, time.Second)), max(m.now.Planned, time.Second), top(0, values), width, height, colour)
@@ -220,9 +220,7 @@ func (m Trials) containers() []string {
 			r.use = m.uses[i]
 		}
 		r.cpu = of(r.use.CPU, c.CPULimit.Cores())
-		if r.use.Memory != nil {
-			r.memory = of(new(float64(*r.use.Memory)), float64(c.MemoryLimit))
-		}
+		r.memory = of(units.Float(r.use.Memory), float64(c.MemoryLimit))
 		rows = append(rows, r)
 	}
 	near := func(r row) float64 {

@@ -207,12 +207,7 @@ func used(text string, share *float64, unlimited bool, bars int) string {
 
 func cpuText(cores *float64) string { return orNotKnown(cores, units.Cores) }
 
-func memoryOf(p watch.Point) *float64 {
-	if p.Memory == nil {
-		return nil
-	}
-	return new(float64(*p.Memory))
-}
+func memoryOf(p watch.Point) *float64 { return units.Float(p.Memory) }
 
 func memoryText(p watch.Point) string { return orNotKnown(p.Memory, units.Memory) }
 

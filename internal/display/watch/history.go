@@ -1,6 +1,7 @@
 package watch
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -101,11 +102,7 @@ func (h *history) reading(at time.Time, all []Container) Reading {
 		}
 		c.Ended, c.Points = t.ended, slices.Clone(t.points)
 	}
-	for key := range h.tracks {
-		if !seen[key] {
-			delete(h.tracks, key)
-		}
-	}
+	maps.DeleteFunc(h.tracks, func(key string, _ *track) bool { return !seen[key] })
 	compare(all)
 	for i := range all {
 		all[i].Danger = dangerOf(all[i], at)
