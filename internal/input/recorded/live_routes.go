@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // liveSample has the calls of live logs. When it is full, it keeps each at random, so that all shares stay.
@@ -50,12 +52,8 @@ func (l *Live) Routes() []Route {
 
 // AsksForLogin is true if more than a few calls, and one in a hundred, got the status 401.
 func (l *Live) AsksForLogin() bool {
-	requests, refused := l.traffic.live.requests, 0
-	for _, r := range requests {
-		if r.Status == http.StatusUnauthorized {
-			refused++
-		}
-	}
+	requests := l.traffic.live.requests
+	refused := lists.Count(requests, func(r Request) bool { return r.Status == http.StatusUnauthorized })
 	return refused >= max(LeastCalls, len(requests)/100)
 }
 
