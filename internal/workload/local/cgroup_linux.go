@@ -2,22 +2,17 @@ package local
 
 import (
 	"fmt"
-	"os"
+	"strconv"
 
 	"github.com/plimsoll/plimsoll/observer"
 )
 
 // CgroupOf returns the cgroup that a process is in.
 func CgroupOf(pid int) (observer.Cgroup, error) {
-	mountinfo, err := os.ReadFile("/proc/self/mountinfo")
-	if err != nil {
-		return observer.Cgroup{}, err
-	}
-	of, err := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", pid))
+	unified, v1, err := hierarchiesOf(strconv.Itoa(pid))
 	if err != nil {
 		return observer.Cgroup{}, fmt.Errorf("find the cgroup of process %d: %w", pid, err)
 	}
-	unified, v1 := hierarchies(string(mountinfo), string(of))
 	if hasV1(v1) {
 		return observer.Cgroup{Version: 1, CPU: v1["cpu"].own, CPUAcct: v1["cpuacct"].own, Memory: v1["memory"].own}, nil
 	}

@@ -257,7 +257,7 @@ func (g *group) spawnV2(cmd *exec.Cmd) error {
 // starts no thread from a locked one, so nothing else follows.
 func (g *group) spawnV1(cmd *exec.Cmd) error {
 	thread := strconv.Itoa(unix.Gettid())
-	_, v1, err := ownHierarchies()
+	_, v1, err := hierarchiesOf("self")
 	if err != nil {
 		return err
 	}

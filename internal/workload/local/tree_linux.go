@@ -34,7 +34,7 @@ type tree struct {
 // openTree works below this process's own cgroup if it can, else at the root. The error wraps ErrNoCgroup if neither can be
 // written.
 func openTree() (*tree, error) {
-	unified, v1, err := ownHierarchies()
+	unified, v1, err := hierarchiesOf("self")
 	if err != nil {
 		return nil, err
 	}
@@ -48,16 +48,17 @@ func openTree() (*tree, error) {
 	return openV2(unified, name)
 }
 
-func ownHierarchies() (unified hierarchy, v1 map[string]hierarchy, err error) {
+// hierarchiesOf returns the hierarchies with the cgroups of a process, which is an ID or "self".
+func hierarchiesOf(process string) (unified hierarchy, v1 map[string]hierarchy, err error) {
 	mountinfo, err := os.ReadFile("/proc/self/mountinfo")
 	if err != nil {
 		return hierarchy{}, nil, err
 	}
-	self, err := os.ReadFile("/proc/self/cgroup")
+	groups, err := os.ReadFile("/proc/" + process + "/cgroup")
 	if err != nil {
 		return hierarchy{}, nil, err
 	}
-	unified, v1 = hierarchies(string(mountinfo), string(self))
+	unified, v1 = hierarchies(string(mountinfo), string(groups))
 	return unified, v1, nil
 }
 
