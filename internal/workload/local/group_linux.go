@@ -37,12 +37,13 @@ type group struct {
 	memory scenarios.Bytes
 }
 
-// setCPU: 0 is "no limit".
-func (g *group) setCPU(limit scenarios.MilliCPU) error {
+// setLimits sets the limits of a new cgroup and forbids swap; 0 is "no limit".
+func (g *group) setLimits(cpu scenarios.MilliCPU, memory scenarios.Bytes) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.cpu = limit
-	return g.writeCPU(limit)
+	g.cpu = cpu
+	g.memory = memory
+	return errors.Join(g.writeMemory(memory), g.writeCPU(cpu))
 }
 
 func (g *group) writeCPU(limit scenarios.MilliCPU) error {
@@ -61,14 +62,6 @@ func (g *group) writeCPU(limit scenarios.MilliCPU) error {
 		return err
 	}
 	return write(g.at.CPU, "cpu.cfs_quota_us", quota)
-}
-
-// setMemory sets the limit of a new cgroup and forbids swap; 0 is "no limit".
-func (g *group) setMemory(limit scenarios.Bytes) error {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.memory = limit
-	return g.writeMemory(limit)
 }
 
 func (g *group) writeMemory(limit scenarios.Bytes) error {

@@ -145,7 +145,7 @@ func (l *Local) prepare(number int, settings trial.Settings) (*replica, error) {
 		g, err := l.tree.group(fmt.Sprintf("replica%d-container%d-%d", number, i, l.generation))
 		if err == nil {
 			groups = append(groups, g)
-			err = errors.Join(g.setMemory(want.MemoryLimit), g.setCPU(want.CPULimit))
+			err = g.setLimits(want.CPULimit, want.MemoryLimit)
 		}
 		if err == nil {
 			err = g.verify(want.Resources)

@@ -50,7 +50,7 @@ func TestLimitAbove(t *testing.T) {
 	l := open(t, demo())
 	run := &group{at: observer.Cgroup{Version: l.tree.version, Unified: l.tree.folders[""],
 		CPU: l.tree.folders["cpu"], CPUAcct: l.tree.folders["cpuacct"], Memory: l.tree.folders["memory"]}}
-	if err := run.setMemory(64 * scenarios.MiB); err != nil {
+	if err := run.writeMemory(64 * scenarios.MiB); err != nil {
 		t.Fatal(err)
 	}
 	if all := l.Ranges(); !slices.Contains(all, trial.Range{Resource: trial.Memory, Max: int64(64 * scenarios.MiB)}) {

@@ -29,14 +29,13 @@ func (*tree) close() error                 { return unsupported{} }
 
 type group struct{ at observer.Cgroup }
 
-func (*group) setCPU(scenarios.MilliCPU) error  { return unsupported{} }
-func (*group) setMemory(scenarios.Bytes) error  { return unsupported{} }
-func (*group) verify(scenarios.Resources) error { return unsupported{} }
-func (*group) spawn(*exec.Cmd) error            { return unsupported{} }
-func (*group) kill(context.Context) error       { return unsupported{} }
-func (*group) remove() error                    { return unsupported{} }
-func (*group) reclaim(context.Context)          {}
-func (*group) oomKills() *int64                 { return nil }
+func (*group) setLimits(scenarios.MilliCPU, scenarios.Bytes) error { return unsupported{} }
+func (*group) verify(scenarios.Resources) error                    { return unsupported{} }
+func (*group) spawn(*exec.Cmd) error                               { return unsupported{} }
+func (*group) kill(context.Context) error                          { return unsupported{} }
+func (*group) remove() error                                       { return unsupported{} }
+func (*group) reclaim(context.Context)                             {}
+func (*group) oomKills() *int64                                    { return nil }
 
 // Ranges returns nil.
 func (*Local) Ranges() []trial.Range { return nil }
