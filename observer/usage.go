@@ -119,6 +119,7 @@ func Second(series Series, t time.Time) trial.ContainerSecond {
 		Memory:    pair[1].WorkingSet,
 		Anonymous: pair[1].Anon,
 		LiveData:  newLiveData(pair[0].Runtime, pair[1].Runtime),
+		Inventory: cmp.Or(pair[1].Runtime, &Runtime{}).Inventory,
 		OOMKills:  kills,
 	}
 }

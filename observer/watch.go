@@ -87,6 +87,8 @@ type Runtime struct {
 	// LiveData is what a JVM's heap held after the last of so many Collections.
 	LiveData    *scenarios.Bytes `json:",omitempty"`
 	Collections int              `json:",omitempty"`
+	// Inventory is nil unless one was taken since the sample before.
+	Inventory *trial.Inventory `json:",omitempty"`
 }
 
 // ThrottledRatio is 0–1 since the cgroup was made; nil without periods.

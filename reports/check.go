@@ -37,7 +37,11 @@ type Next struct {
 func addCheck(d *document.Document, r Run) {
 	c := *r.Check
 	d.Why, d.Facts = []string{whyChecked(r)}, []string{Cost(r)}
-	if c.Judgement == trial.Pass && looksLevel(r) {
+	if line := leakLine(r); isNamedLeak(r) {
+		d.Why = []string{line}
+	} else if line != "" {
+		d.Why = append(d.Why, line)
+	} else if c.Judgement == trial.Pass && looksLevel(r) {
 		d.Why = append(d.Why, "This check does not look for slow leaks. The check of a release does, and so does tune.")
 	}
 	var spare []string
@@ -71,7 +75,7 @@ func addCheck(d *document.Document, r Run) {
 // whyChecked is the sentence below the verdict.
 func whyChecked(r Run) string {
 	c := r.Check
-	last, _ := lastOf(r.Trials)
+	last, _ := lastOf(r.scenarioTrials())
 	p99, known := last.Observation.Load.Quantile(0.99)
 	switch {
 	case c.FailsBy(baseline.Regression) && c.Change != nil:

@@ -1,9 +1,7 @@
 package reports
 
 import (
-	"fmt"
 	"io"
-	"math"
 	"slices"
 	"strings"
 
@@ -11,7 +9,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
-	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -21,7 +18,7 @@ const (
 	// causeWords is the most that one cause or one note takes of them.
 	causeWords = 32
 	// commentRows is the most that the table of a comment has.
-	commentRows = 6
+	commentRows = 5
 )
 
 // Comment writes the result of a check for a pull request: the verdict, one table and the diff to commit. The result of
@@ -35,9 +32,14 @@ func Comment(w io.Writer, r Run) error {
 	if r.Simulated {
 		parts = append(parts, "> **"+document.Escape(simulatedText)+"**\n")
 	}
-	parts = append(parts, document.Escape(whatWasCompared(r))+"\n")
-	if line := routesLine(r); line != "" {
-		parts = append(parts, document.Escape(line)+"\n")
+	lines := []string{whatWasCompared(r), routesLine(r), leakLine(r)}
+	if r.Check.FailsBy(baseline.Growth) { // the place comes first
+		lines = []string{lines[2], lines[0], lines[1]}
+	}
+	for _, line := range lines {
+		if line != "" {
+			parts = append(parts, document.Escape(line)+"\n")
+		}
 	}
 	if table := commentTable(r); len(table.Rows) > 0 {
 		parts = append(parts, table.Markdown())
@@ -77,7 +79,7 @@ func CommentOnError(w io.Writer, message string) error {
 
 // firstLine returns the verdict of a check, with its cause unless the check has passed.
 func firstLine(r Run) string {
-	if r.Check.Judgement == trial.Pass || r.Check.FailsBy(baseline.Regression) {
+	if r.Check.Judgement == trial.Pass || r.Check.FailsBy(baseline.Regression) || isNamedLeak(r) {
 		return headline(r)
 	}
 	return headline(r) + ": " + firstWords(r.Check.ShortWhy(r.Trials), causeWords)
@@ -136,12 +138,6 @@ func commentTable(r Run) document.Table {
 		change := strings.Replace(strings.TrimSuffix(differenceChange(d), " worse"), "~", "within the noise", 1)
 		add(rowName(r, d.Figure), before, after, change)
 	}
-	for _, g := range changeOf(r).Growth {
-		if g.Container == mainContainer(r) && len(t.Rows) > 0 {
-			figure := baseline.Figure{Metric: "growth per hit", Container: g.Container}
-			add(rowName(r, figure), growthText(g.Before, g.Noise), growthText(&g.After, g.Noise), "")
-		}
-	}
 	return t
 }
 
@@ -153,7 +149,7 @@ func shownInComment(r Run, all []baseline.Difference) []baseline.Difference {
 	usual := slices.DeleteFunc(slices.Clone(all), func(d baseline.Difference) bool { return !isUsual(d) })
 	worse := slices.DeleteFunc(slices.Clone(all), func(d baseline.Difference) bool { return isUsual(d) || !d.Worse })
 	shown := slices.Concat(usual, worse)
-	return shown[:min(len(shown), commentRows-1)]
+	return shown[:min(len(shown), commentRows)]
 }
 
 // mainContainer returns the container that the first finding blames, or else the first that is tuned.
@@ -173,19 +169,6 @@ func rowName(r Run, f baseline.Figure) string {
 		f.Container = ""
 	}
 	return strings.Replace(f.Name(), baseline.WorkingSet, "memory", 1)
-}
-
-// growthText returns the bytes by which memory grew with each request, or "none" if that is within the noise.
-func growthText(bytes *float64, noise float64) string {
-	switch {
-	case bytes == nil:
-		return "not known"
-	case *bytes < noise:
-		return "none"
-	case *bytes < 10*float64(scenarios.KiB):
-		return fmt.Sprintf("%.0f bytes", *bytes)
-	}
-	return fmt.Sprintf("%.0fKi", math.Round(*bytes/float64(scenarios.KiB)))
 }
 
 // firstWords returns text in one line, without its last full stop, and cut after so many words.

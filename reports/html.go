@@ -150,6 +150,12 @@ func newPage(r Run) (page, error) {
 	r.Saved = Saved{Folder: "report.json"} // a page is read later, when another run may be the latest
 	p := page{inlined: assets, Title: title(r), Subtitle: subtitle(r), Document: documentOf(r), Usage: usageDrawings(r),
 		Failures: failures(r), Setting: setting(r), Compat: newCompatView(r.Compat), Calls: newCallMap(r)}
+	if leak, leaks := leakTestOf(r).Leak(); leaks && len(leak.Trials) > 0 {
+		p.Usage = []drawing{leakDrawing(r, leak)}
+		if places := placesTable(leak); len(places.Rows) > 0 {
+			p.Document.Tables = slices.Insert(p.Document.Tables, 0, places)
+		}
+	}
 	if measured := measuredBesideSLOs(r); measured != "" {
 		p.Document.Why = slices.Insert(p.Document.Why, min(len(p.Document.Why), 1), measured)
 	}

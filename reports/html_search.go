@@ -293,7 +293,7 @@ func distribution(r Run) ([]figure, distributionData) {
 // firstAndLast are the first and the last judged trial under load, or fewer.
 func firstAndLast(r Run) []trial.Trial {
 	var all []trial.Trial
-	for _, t := range r.Trials {
+	for _, t := range r.scenarioTrials() {
 		if l := t.Observation.Load; l != nil && len(l.Response) > 1 && t.Verdict.Judgement != trial.Inconclusive {
 			all = append(all, t)
 		}

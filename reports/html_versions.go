@@ -27,22 +27,15 @@ func versionFigures() []versionFigure {
 			func(x float64) string { return units.Time(time.Duration(x)) }},
 		{"CPU", func(s trial.Second, i int) *float64 { return s.Containers[i].CPU }, units.Cores},
 		{"Memory", func(s trial.Second, i int) *float64 { return units.Float(s.Containers[i].Memory) }, bytes},
-		{"Live data of the heap", func(s trial.Second, i int) *float64 {
-			return units.Float(s.Containers[i].LiveData)
-		}, bytes},
 	}
 }
 
-// versionDrawings returns a chart of each figure, with a line for each version over the same requests. Each chart is of
-// the last soak that has its figure, and a soak whose heaps were collected gives only the live data.
+// versionDrawings returns a chart of each figure in the last soak, with a line for each version over the same requests.
 func versionDrawings(r Run) (all []drawing) {
 	container := mainContainer(r)
-	for i, f := range versionFigures() {
-		isOfLiveData := i == len(versionFigures())-1
-		after, found := lastOf(r.Trials, func(t trial.Trial) bool {
-			return (isOfLiveData && t.Step.Purpose == trial.LiveData) || (!isOfLiveData && t.Step.Soak())
-		})
-		before, _ := lists.Find(r.Before, func(t trial.Trial) bool { return t.Number == after.Number })
+	after, found := lastOf(r.Trials, func(t trial.Trial) bool { return t.Step.Soak() })
+	before, _ := lists.Find(r.Before, func(t trial.Trial) bool { return t.Number == after.Number })
+	for _, f := range versionFigures() {
 		was := f.samples(before, container)
 		is := f.samples(after, container)
 		if found && len(was) > 1 && len(is) > 1 {

@@ -67,6 +67,8 @@ func afterSearch(r Run) []document.Step {
 		return advice("raise tuning.bounds in the scenario file, or give each Pod less load, and run it again")
 	case result.Outcome == trial.Unexplained:
 		return advice("more CPU or memory will not help: find the bottleneck in the service or its dependencies")
+	case result.Leak != nil:
+		return advice(keepValues + "mend the leak")
 	case len(result.Unsettled) > 0:
 		return advice(keepValues + "look for a leak or run a longer soak")
 	}
@@ -150,8 +152,8 @@ func afterCheck(r Run) []document.Step {
 	case changeOf(r).Diff != "":
 		return []document.Step{writeBackStep(r, "writes the values with which this version has passed")}
 	case c.FailsBy(baseline.Growth):
-		return advice("find the leak, because no limit mends it; " +
-			"for a cache that fills slowly, set check.accepted_growth")
+		return advice("mend the leak, because no limit does; " +
+			"if it is a cache that fills more slowly than the test could show, set check.accepted_growth")
 	case c.Filling && c.Judgement != trial.Fail:
 		return advice("look for a memory leak, or watch the memory for longer")
 	case c.Judgement == trial.Inconclusive:
@@ -172,7 +174,7 @@ func afterCheck(r Run) []document.Step {
 		return advice("find out what made this version worse. If that is intended, make this run the new baseline")
 	case found(baseline.Growth):
 		return advice("find out why it grows before you ship this version")
-	case c.Judgement == trial.Pass && slices.ContainsFunc(r.Trials, r.exceedsRequest):
+	case c.Judgement == trial.Pass && slices.ContainsFunc(r.scenarioTrials(), r.exceedsRequest):
 		return r.tune("usage above a request is a risk on a full node", "raises the requests")
 	case c.Judgement == trial.Pass && hadLittleData(r):
 	case slices.ContainsFunc(c.Findings, func(f baseline.Finding) bool { return f.Rule == baseline.TooLarge && !f.OnlyLimit }):

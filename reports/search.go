@@ -17,6 +17,9 @@ import (
 func addSearch(d *document.Document, r Run) {
 	result, _ := r.ended()
 	d.Why = []string{whyFound(r)}
+	if leak, leaks := result.LeakTest.Leak(); leaks {
+		d.Why = append(d.Why, Clean(leak.Where()))
+	}
 	d.Tables = []document.Table{changesTable(r)}
 	d.Facts = []string{Cost(r), whyDearer(r), reservedFact(r), spareCPUFact(r)}
 	basis := append(derivedSLOs(r), basisFact(r)...)

@@ -27,7 +27,7 @@ func defaultSLOs(r Run) []string {
 	}
 	defaults := lists.Map(r.File.SLOs, func(s scenarios.SLO) string { return s.Text })
 	said := []string{"You gave no SLO, so these are defaults: " + strings.Join(defaults, ", ") + "."}
-	last, _ := lastOf(r.Trials)
+	last, _ := lastOf(r.scenarioTrials())
 	fitting := trial.SLOsThatFit(last.Observation.Load)
 	if r.Check == nil || fitting == nil || r.Goal.Release != nil {
 		return said

@@ -45,6 +45,9 @@ func outcomeText(r Run) string {
 	case result.Verified && result.Breaks():
 		return "Values found, but they conflict with the cluster's settings: do not apply them yet"
 	case r.Check != nil && r.Check.Filling && r.Check.Judgement == trial.Inconclusive:
+		if leak, leaks := r.Check.LeakTest.Leak(); leaks {
+			return "This workload " + leak.Clause()
+		}
 		return "Memory keeps growing towards its limit"
 	case r.Check != nil:
 		return checkHeadline(r)
@@ -183,6 +186,7 @@ func caveats(r Run) (all []caveat) {
 	add(len(failedStalls(r)) > 0, "a memory limit does not survive a stall", "")
 	add(r.searches() && result.Outcome != trial.Derived, "they may be larger than needed", "")
 	if c := r.Check; c != nil {
+		add(c.LeakTest != nil && c.LeakTest.Untested != "", "leaks were not tested", "")
 		add(c.Unseen != "", "a regression could have gone unseen", "")
 		add(uncomparedWith(r) != "", "it was not compared with "+uncomparedWith(r), "")
 		add(len(changeOf(r).ChangedKeys) > 0, "its scenario file has changed", "")
@@ -191,7 +195,7 @@ func caveats(r Run) (all []caveat) {
 		add(c.FailedIn > 0, "that rate also failed once", fmt.Sprintf("The same rate failed in trial %d, so leave room below it.", c.FailedIn))
 	}
 	add(r.File.Workload.MaySwap, "the container may have used swap", "")
-	isJudged := r.Check != nil && soak.Step.Settle != nil && soak.Step.Settle.Leaks // its findings have the leaks
+	isJudged := r.Check != nil && soak.Step.Settle != nil && soak.Step.Settle.Leaks // an earlier version has stored it
 	add(grows(true, trial.Grows) && !isJudged, "memory still grows", "")
 	add(grows(false, trial.Grows), "the service got slower during the soak", "")
 	mayLeak := grows(true, trial.Unclear) && !grows(true, trial.Grows) && soak.Step.PlateauIn == 0

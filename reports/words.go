@@ -80,6 +80,8 @@ func what(g trial.Goal, s trial.Step) string {
 		return units.Count(s.Replicas, "Pod") + " at " + units.Rate(s.Rate)
 	case s.Replicas > 0 && s.Rate > 0:
 		return envelopeStep(g, s)
+	case s.Purpose == trial.LiveData && s.Rate > 0:
+		return "leak test at " + units.Rate(s.Rate)
 	case s.Purpose == trial.LiveData:
 		return "soak that looks for a leak"
 	case s.Purpose == trial.Begin && s.Whole && g.Earlier == nil && g.Release != nil:
@@ -196,7 +198,7 @@ func measuredFrom(r Run) string {
 
 // replies is like "orders: 200 ×14980, 503 ×20; …" for each kind of hit of the newest trial that had a load.
 func replies(r Run) []string {
-	for _, t := range slices.Backward(r.Trials) {
+	for _, t := range slices.Backward(r.scenarioTrials()) {
 		if t.Observation.Load == nil {
 			continue
 		}

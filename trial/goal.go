@@ -158,6 +158,10 @@ func (s Step) Load(scenario scenarios.Scenario) scenarios.Scenario {
 	if s.Purpose == Stalled {
 		return withStall(scenario, s.Rate, s.For)
 	}
+	if s.Purpose == LiveData && s.Rate > 0 {
+		return scenarios.Scenario{Name: scenario.Name, Kind: scenario.Kind, SLOs: scenario.SLOs,
+			Stages: []scenarios.Stage{{From: s.Rate, To: s.Rate, For: s.For}}}
+	}
 	if s.Rate > 0 {
 		scenario.Stages = slices.DeleteFunc([]scenarios.Stage{{From: s.Rate / 2, To: s.Rate, For: scenario.Warmup}, {From: s.Rate, To: s.Rate, For: s.For}},
 			func(stage scenarios.Stage) bool { return stage.For == 0 })

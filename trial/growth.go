@@ -81,8 +81,9 @@ func growthOf(goal Goal, step Step, o Observation, margins []sloMargin) []Growth
 			}
 		}
 	}
-	containers(func(i int, _ ContainerUse) Growth { return judgeMemory(goal, step, o, i).growth(goal, step, o, i) })
-	all = slices.DeleteFunc(all, func(g Growth) bool { return g.Container == "" }) // a later trial judges it
+	if !step.looksForLeaks() {
+		containers(func(i int, _ ContainerUse) Growth { return judgeMemory(goal, step, o, i).growth(goal, step, o, i) })
+	}
 	if goal.Scenario(step.Scenario).Kind == scenarios.Soak {
 		all = append(all, judgeTime(Growth{Metric: metric.ResponseTime}, o, -1, margins))
 		containers(func(i int, c ContainerUse) Growth {

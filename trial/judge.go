@@ -25,10 +25,13 @@ import (
 //  6. A limit was used up although every SLO was met: failed. It may not hold tomorrow.
 //  7. The load was too little: inconclusive.
 //
-// A failure on a machine whose CPUs others took is inconclusive. A trial with a stall has rules of its own.
+// A failure on a machine whose CPUs others took is inconclusive. A stall and a leak test have rules of their own.
 func Judge(goal Goal, step Step, o Observation) Verdict {
 	j := newJudging(goal, step, o)
-	if (step.Soak() || step.looksForLeaks()) && o.Job == nil {
+	if step.Purpose == LiveData {
+		return j.leakTestVerdict()
+	}
+	if step.Soak() && o.Job == nil {
 		j.growth = growthOf(goal, step, o, j.margins)
 	}
 	v := j.excused(j.verdict())

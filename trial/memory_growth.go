@@ -40,9 +40,8 @@ type memoryTrend struct {
 	room float64
 }
 
-// judgeMemory is the one judge of memory growth in a trial, for every command; i is the index of a container.
+// judgeMemory says whether memory has settled in a trial; i is the index of a container. JudgeLeaks says whether it leaks.
 //
-//   - A check of a change looks for leaks: see leak.go.
 //   - Under a given limit, memory has settled unless it grows steadily, and would reach the limit within an hour.
 //     Nor has it while it seems to grow faster than a baseline allows.
 //   - If the trial sizes it, even the upper bound of its slope must leave the headroom for an hour,
@@ -52,9 +51,6 @@ type memoryTrend struct {
 //     So it does before a rise gets a forecast.
 //   - The heap of a JVM that is made to collect is full from the start. Its live data and the memory beside it must both have settled.
 func judgeMemory(goal Goal, step Step, o Observation, i int) memoryTrend {
-	if step.looksForLeaks() {
-		return judgeLeak(goal, step, o, i)
-	}
 	c := o.Containers[i]
 	from, to := constantPart(step.Load(goal.Scenario(step.Scenario)), step.Settle != nil)
 	m := trendOf(courseOf(Growth{Metric: metric.MemoryUse, Container: c.Container, Replica: c.Replica}, o, i).between(from, to), c)
@@ -213,9 +209,6 @@ func (c course) staysWithin(room float64) bool {
 
 // growth puts the trend of the container at that index into the words of a verdict.
 func (m memoryTrend) growth(goal Goal, step Step, o Observation, i int) Growth {
-	if step.looksForLeaks() {
-		return m.growthInLeakTest(goal, o.Containers[i].Replica)
-	}
 	g, hours := Growth{Metric: metric.MemoryUse, Container: m.Container, Replica: o.Containers[i].Replica, Trend: Unclear, PerHour: m.overall}, o.Window.Hours()
 	if m.Level > 0 {
 		hours = m.hours()

@@ -20,7 +20,7 @@ type Observation struct {
 	Complete bool          `json:"complete"`
 	// Settled: the trial might have gone on, and ended because the service had settled.
 	Settled bool `json:"settled,omitempty"`
-	// Leaks are those for which the trial was ended. They are kept, so that a last sample can't undo the reason.
+	// Leaks is set only in run logs of earlier versions, which ended a trial for these leaks.
 	Leaks []Unsettled `json:"leaks,omitempty"`
 	// Job is nil for a service.
 	Job *JobRun `json:"job,omitempty"`
@@ -57,6 +57,11 @@ type Observation struct {
 	Stall *StallRun `json:"stall,omitempty"`
 	// Dependencies are absent unless a sidecar in a cluster has looked for them, as in the first trial of a search.
 	Dependencies *Dependencies `json:"dependencies,omitempty"`
+	// Isolated says whether the copy has talked only to Pods of the test. It is absent if no sidecar has looked.
+	Isolated *bool `json:"isolated,omitempty"`
+	// Goroutines has the creators of goroutines by container, with the least memory that those goroutines take. It is
+	// absent unless the step dumps them.
+	Goroutines map[string][]LeakPlace `json:"goroutines,omitempty"`
 	// Live is what production had shown by the end of the trial.
 	Live []LiveUse `json:"live,omitempty"`
 	// Queries has the results for the SLOs on queries.
@@ -358,6 +363,8 @@ type ContainerSecond struct {
 	Anonymous *scenarios.Bytes `json:"anonymous_bytes,omitempty"`
 	// LiveData is what a heap held after a full collection that ended in this second. Only for Step.CollectedHeaps.
 	LiveData *scenarios.Bytes `json:"live_data_bytes,omitempty"`
+	// Inventory is absent unless one was taken in this second.
+	Inventory *Inventory `json:"inventory,omitempty"`
 	// OOMKills and Restarts since the trial began.
 	OOMKills *int64 `json:"oom_kills"`
 	Restarts int    `json:"restarts"`

@@ -18,9 +18,9 @@ type Settle struct {
 	// Sizing: memory values will be derived from the trial, so it has to show the level at which memory stays. Otherwise the limits are
 	// given, and it goes on only while memory is about to reach one.
 	Sizing bool `json:"sizing,omitempty"`
-	// Leaks is true if the trial goes on for as long as it may yet show a leak.
+	// Leaks is true if the trial does not go on, because a leak test follows up what has grown in it.
 	Leaks bool `json:"looks_for_leaks,omitempty"`
-	// HeapsFollow is true if a later trial looks for the leaks of each container whose heap hides them.
+	// HeapsFollow is set only in run logs of earlier versions.
 	HeapsFollow bool `json:"heaps_follow,omitempty"`
 }
 
@@ -36,6 +36,8 @@ type Unsettled struct {
 	Steady bool `json:"steady"`
 	// LiveData: the figure is what a heap held after full collections. Then Limit is as much as that heap holds well.
 	LiveData bool `json:"live_data,omitempty"`
+	// Counted is absent unless the figure counts descriptors, threads or connections instead of bytes.
+	Counted LeakKind `json:"counted,omitempty"`
 	// InHeap is set only by earlier versions: the memory looked flat, but data may have grown inside a JVM's heap.
 	InHeap bool `json:"may_grow_in_heap,omitempty"`
 	// Limit of the memory; 0: none.
@@ -105,7 +107,7 @@ func GoesOn(goal Goal, step Step, soFar Observation) (why string, settled bool) 
 	all := UnsettledIn(goal, step, soFar)
 	ends := func(u Unsettled) bool {
 		_, stopsSearch := goal.LeakInSearch(step, soFar)
-		return stopsSearch || (step.looksForLeaks() && goal.IsLeak(u)) || u.Outgrows(goal, step)
+		return stopsSearch || u.Outgrows(goal, step)
 	}
 	if len(all) == 0 || slices.ContainsFunc(all, ends) {
 		return "", len(all) == 0
@@ -133,7 +135,7 @@ func (u Unsettled) Outgrows(goal Goal, step Step) bool {
 
 // IsNewLeak reports whether memory grows steadily, faster than Step.GrowthAllowed, and after a service's warm-up.
 //
-// Deprecated: No check sets GrowthAllowed. Use Goal.IsLeak.
+// Deprecated: No check sets GrowthAllowed. Use Goal.JudgeLeaks.
 func (u Unsettled) IsNewLeak(step Step, after time.Duration) bool {
 	allowed, known := step.GrowthAllowed[u.Container]
 	return known && u.Steady && u.Metric == metric.MemoryUse && u.PerHour > allowed && after >= leastSoak
@@ -144,7 +146,7 @@ func (u Unsettled) Risk() bool { return u.Metric != metric.CPUUse || u.PerHour >
 
 // UnsettledIn returns what had not settled at the end of a trial, memory first. If the trial sizes memory, CPU per hit must be level too.
 func UnsettledIn(goal Goal, step Step, o Observation) (all []Unsettled) {
-	if o.Settled || step.PlateauIn > 0 {
+	if o.Settled || step.PlateauIn > 0 || step.looksForLeaks() {
 		return nil
 	}
 	add := func(u Unsettled, settled bool) {
@@ -155,6 +157,11 @@ func UnsettledIn(goal Goal, step Step, o Observation) (all []Unsettled) {
 	for i := range o.Containers {
 		m := judgeMemory(goal, step, o, i)
 		add(m.Unsettled, m.settled)
+	}
+	if step.sizes() {
+		for _, w := range goal.growthInSoak(step, o) {
+			add(w.asUnsettled(), w.Kind.IsMemory())
+		}
 	}
 	load := step.Load(goal.Scenario(step.Scenario))
 	from, to := constantPart(load, step.Settle != nil)
@@ -169,7 +176,7 @@ func UnsettledIn(goal Goal, step Step, o Observation) (all []Unsettled) {
 // sizes is true if memory values will be derived from the step.
 func (s Step) sizes() bool { return s.Settle != nil && s.Settle.Sizing }
 
-// looksForLeaks reports whether the step goes on for as long as it may yet show a leak.
+// looksForLeaks reports whether a leak test may follow the step.
 func (s Step) looksForLeaks() bool { return s.Settle != nil && s.Settle.Leaks }
 
 // AboutToFill returns memory that was about to reach its limit when a trial ended. Nothing passes beside it.
@@ -201,6 +208,8 @@ func (u Unsettled) String() string {
 	switch {
 	case u.Level == 0:
 		return "there are too few samples of " + name
+	case u.Counted != "":
+		return Leak{Container: u.Container, Kind: u.Counted, PerHour: u.PerHour}.String()
 	case u.InHeap:
 		return name + " has not been level for long enough to rule out that data grows inside its heap"
 	case u.Metric == metric.CPUUse && u.PerHour < 0:

@@ -41,7 +41,7 @@ const (
 	Shape    Purpose = "scenario"  // another scenario of the file, at the values to be printed or in force
 	Quota    Purpose = "quota"     // the soak with the CPU requests as limits, as on a full node
 	Burst    Purpose = "burst"     // a short burst, from which the workload has to recover
-	LiveData Purpose = "live_data" // the soak of a check in which heaps are made to collect, to show a leak
+	LiveData Purpose = "live_data" // a part of the leak test, which follows a soak
 	Scaling  Purpose = "scaling"   // the load that a Pod has before an HPA's new Pod is Ready
 	Stalled  Purpose = "stall"     // the peak rate, while the dependencies hang
 )
@@ -85,8 +85,10 @@ type Step struct {
 	// FullHeaps names the containers in which a JVM, if there is one, touches its whole heap at the start. Other programs run as always.
 	FullHeaps []string `json:"full_heaps,omitempty"`
 	// CollectedHeaps names those in which a JVM or Node.js is made to collect all its garbage now and then,
-	// so that its live data can be read.
+	// so that its live data can be read. In a leak test, Go collects its garbage early there too.
 	CollectedHeaps []string `json:"collected_heaps,omitempty"`
+	// DumpsGoroutines is true if the Go programs among those are ended after DumpAfter, to list their goroutines.
+	DumpsGoroutines bool `json:"dumps_goroutines,omitempty"`
 	// PileUp is set only in run logs of earlier versions, which sent so many requests at once after the load.
 	PileUp int `json:"pile_up_requests,omitempty"`
 	// TightHeaps is set only in run logs of earlier versions, whose soak kept the heap of a JVM small instead.

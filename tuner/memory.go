@@ -182,15 +182,27 @@ func (s *search) notSettled() trial.Step {
 	}
 	r.Covered, r.NotCovered = s.covered(t, nil)
 	r.Warnings, r.Notes = trial.Warnings(*t), trial.Notes(*t) // a session for each hit may be why it grows
-	if r.Leak != nil {
-		r.Warnings = append(r.Warnings, "compare heap profiles from the start and the end of a soak; "+
-			"if this is a cache that fills slowly, set check.accepted_growth")
-	} else if len(t.Observation.Kills) > 0 ||
-		slices.ContainsFunc(r.Unsettled, func(u trial.Unsettled) bool { return u.Metric == metric.MemoryUse }) {
+	if r.Leak == nil && (len(t.Observation.Kills) > 0 ||
+		slices.ContainsFunc(r.Unsettled, func(u trial.Unsettled) bool { return u.Metric == metric.MemoryUse })) {
 		r.Warnings = append(r.Warnings, "if this is a leak, a higher memory limit only delays the OOM kill: compare heap profiles from the start and the end of a soak")
 	}
 	step.Reason = r.Why
 	return step
+}
+
+// AddLeakTest gives a search that has ended for a leak the verdict of the leak test that has followed it. If that test
+// has seen the growth stop, the search has only lacked time. The test may be nil.
+func AddLeakTest(r *trial.Result, test *trial.LeakTest) {
+	const nothingLowered = ". No memory request or limit is lowered"
+	r.LeakTest = test
+	isOpen := func(l trial.Leak) bool { return l.Trend != trial.Flat }
+	if leak, found := test.Leak(); found {
+		r.Why = leak.String() + ". No limit mends a leak" + nothingLowered
+	} else if test != nil && test.Untested == "" && !slices.ContainsFunc(test.Growth, isOpen) {
+		r.Why = fmt.Sprintf("%s in the soak, but the growth stopped within %d requests, as that of a cache does%s",
+			r.Leak, test.Hits, nothingLowered)
+		r.Leak = nil
+	}
 }
 
 // fromTheStart is u in words, with the time to the limit as a new Pod would have it: a soak with ample memory may have passed that limit.

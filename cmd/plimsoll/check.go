@@ -60,8 +60,8 @@ out, or production needs more than the test.`,
 		"if a release needs higher values, search for them, and write the diff of its manifests to this `file`")
 	f.StringSliceVar(&failOn, "fail-on", nil, "also fail on these `findings`: too-large (a CPU or memory setting is more than twice the peak usage)")
 	f.BoolVar(&config.OtherMachine, "allow-other-machine", false, "compare even if the reports were measured on different kinds of machine")
-	f.DurationVar(&config.MaxTime, "max-time", 0, "time limit for all trials (default per workload: 10m, "+
-		"14m for a new version, or more for long scenarios; for a Job, tuning.budget.time)")
+	f.DurationVar(&config.MaxTime, "max-time", 0, "time limit for all trials (default per workload: 14m, "+
+		"or more for long scenarios; for a Job, tuning.budget.time)")
 	registerMaxDuration(c.Flags(), &config.Config)
 	o.register(c, &config.Config, checkFormats())
 	a.takeFleets(c, &o, &config.Config, func(ctx context.Context, which fleet.Config, listen event.Listener) (*fleet.Result, error) {

@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/process/places"
 	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -29,21 +30,25 @@ type inspector struct {
 	// ignoresSignal is true once the signal has opened no inspector. A program may take it for something else.
 	ignoresSignal bool
 	hasAnswered   bool
+	// samples is true if the process is to record which functions allocate what its heap keeps.
+	samples bool
 }
 
 // liveData makes the process collect its garbage, and returns what the heaps and the buffers of its threads then hold.
-// If sharesPort is true, the inspector is closed afterwards.
-func (i *inspector) liveData(sharesPort bool) (_ scenarios.Bytes, answers bool) {
+// It adds the sampled functions to functions. If sharesPort is true, the inspector is closed afterwards.
+func (i *inspector) liveData(sharesPort bool, functions places.Amounts) (_ scenarios.Bytes, answers bool) {
 	if !i.open() {
 		return 0, false
 	}
-	bytes, err := askForLiveData(sharesPort)
+	bytes, profile, err := askForLiveData(sharesPort, i.samples)
 	if sharesPort {
 		i.awaitListening(false)
 	}
 	if err != nil || bytes <= 0 {
 		return 0, false
 	}
+	folder, _ := os.Readlink(i.dir + "/cwd") // without it, files are named without their folders
+	profile.AddTo(functions, folder)
 	i.hasAnswered = true
 	i.ignoresSignal = false // it was only slow
 	return bytes, true
@@ -59,13 +64,22 @@ func (i *inspector) open() bool {
 		}
 	}
 	if !i.ignoresSignal && listeningSocket(i.dir) == "" && i.catchesSignal() && opensOnLoopback(i.dir) {
-		pid, _ := strconv.Atoi(filepath.Base(i.dir)) // the folder is named by it
-		if p, err := os.FindProcess(pid); err != nil || p.Signal(openInspector) != nil {
+		if signal(i.dir, openInspector) != nil {
 			return false
 		}
 		i.ignoresSignal = !i.awaitListening(true) && !i.hasAnswered
 	}
 	return i.listens()
+}
+
+// signal sends a signal to the process with this folder in /proc.
+func signal(dir string, s syscall.Signal) error {
+	pid, _ := strconv.Atoi(filepath.Base(dir)) // the folder is named by it
+	p, err := os.FindProcess(pid)
+	if err != nil {
+		return err
+	}
+	return p.Signal(s)
 }
 
 // awaitListening waits until the inspector has opened or closed its port, and reports whether that has happened.

@@ -9,11 +9,12 @@ import (
 
 	"github.com/gorilla/websocket"
 
+	"github.com/plimsoll/plimsoll/internal/process/places"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
-// longestAnswer limits what is read from an inspector, in bytes. The address of a worker may hold its whole script.
-const longestAnswer = 1 << 20
+// longestAnswer limits what is read from an inspector, in bytes. The longest answer is a heap profile.
+const longestAnswer = 8 << 20
 
 // session is a connection to an inspector. After its first error it does nothing.
 type session struct {
@@ -30,20 +31,26 @@ type message struct {
 	ID     int
 	Method string
 	Params struct{ SessionID, Message string }
-	Result struct{ Result struct{ Value float64 } }
+	Result result
+}
+
+// result is the part of an answer that Plimsoll reads.
+type result struct {
+	Result  struct{ Value float64 }
+	Profile places.NodeProfile
 }
 
 // askForLiveData has a session of its own for each reading, because Node.js does not exit while a session is open. If
-// closes is true, the inspector gives up its port afterwards.
-func askForLiveData(closes bool) (scenarios.Bytes, error) {
+// closes is true, the inspector gives up its port afterwards. The profile is empty unless samples is true.
+func askForLiveData(closes, samples bool) (_ scenarios.Bytes, profile places.NodeProfile, _ error) {
 	id, err := inspectedID()
 	if err != nil {
-		return 0, err
+		return 0, profile, err
 	}
 	dialer := websocket.Dialer{HandshakeTimeout: answerWithin}
 	connection, _, err := dialer.Dial("ws://"+inspectorAddress+"/"+id, nil)
 	if err != nil {
-		return 0, err
+		return 0, profile, err
 	}
 	defer func() { _ = connection.Close() }() // the answer is already read
 	connection.SetReadLimit(longestAnswer)
@@ -52,24 +59,28 @@ func askForLiveData(closes bool) (scenarios.Bytes, error) {
 	s := &session{connection: connection, ended: map[string]bool{}}
 	s.call("", "NodeWorker.enable", `{"waitForDebuggerOnStart": false}`)
 	s.call("", "HeapProfiler.collectGarbage", "{}")
-	sum := s.call("", "Runtime.evaluate", held)
+	sum := s.call("", "Runtime.evaluate", held).Result.Value
 	for _, worker := range s.workers {
 		// collectGarbage needs the event loop, but an idle worker of a pool blocks in Atomics.wait. The end of a
 		// profile collects at once.
 		s.call(worker, "HeapProfiler.startSampling", "{}")
 		s.call(worker, "HeapProfiler.stopSampling", "{}")
-		sum += s.call(worker, "Runtime.evaluate", held)
+		sum += s.call(worker, "Runtime.evaluate", held).Result.Value
 	}
 	err = s.err
+	if samples { // a failure here costs only the place
+		s.call("", "Runtime.evaluate", fmt.Sprintf(`{"expression": %q, "includeCommandLineAPI": true}`, places.SampleNode))
+		profile = s.call("", "HeapProfiler.getSamplingProfile", "{}").Profile
+	}
 	if closes {
 		s.call("", "Runtime.evaluate", `{"expression": "void setTimeout(() => process._debugEnd())"}`)
 	}
-	return scenarios.Bytes(sum), err
+	return scenarios.Bytes(sum), profile, err
 }
 
-// call calls a method in a worker thread, or in the main thread if worker is "", and returns the number that it gives.
-// A worker that has ended gives 0.
-func (s *session) call(worker, method, parameters string) float64 {
+// call calls a method in a worker thread, or in the main thread if worker is "", and returns its result.
+// A worker that has ended gives an empty one.
+func (s *session) call(worker, method, parameters string) result {
 	s.calls++
 	request := fmt.Sprintf(`{"id": %d, "method": %q, "params": %s}`, s.calls, method, parameters)
 	if worker != "" {
@@ -90,10 +101,10 @@ func (s *session) call(worker, method, parameters string) float64 {
 			s.err = json.Unmarshal([]byte(m.Params.Message), &m)
 		}
 		if m.ID == s.calls {
-			return m.Result.Result.Value
+			return m.Result
 		}
 	}
-	return 0
+	return result{}
 }
 
 // inspectedID returns the path at which the inspector takes sessions.

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"slices"
 	"sync/atomic"
+	"time"
 
+	"github.com/plimsoll/plimsoll/internal/process/places"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -14,11 +16,12 @@ type nodeGroup struct {
 	// members is written by the Reader, and read by the goroutine of the collector.
 	members   atomic.Pointer[[]*inspector]
 	collector *collector
+	heap      *heapPlaces
 }
 
-func newNodeGroup() *nodeGroup {
-	g := &nodeGroup{}
-	g.collector = newCollector(g.liveData)
+func newNodeGroup(every time.Duration, heap *heapPlaces) *nodeGroup {
+	g := &nodeGroup{heap: heap}
+	g.collector = newCollector(every, g.liveData)
 	return g
 }
 
@@ -38,12 +41,16 @@ func (g *nodeGroup) liveData() (_ *scenarios.Bytes, skipped bool) {
 		members[0], members[at] = members[at], members[0]
 	}
 	var sum scenarios.Bytes
+	functions := places.Amounts{}
 	for _, i := range members {
-		bytes, answers := i.liveData(len(members) > 1)
+		bytes, answers := i.liveData(len(members) > 1, functions)
 		if !answers && (i == largest || (i.hasAnswered && residentKiB(i.dir) >= 0)) {
 			return nil, false
 		}
 		sum += bytes
+	}
+	if largest.samples {
+		g.heap.Store(&functions)
 	}
 	return &sum, false
 }

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
@@ -36,6 +37,8 @@ type Reader struct {
 	found  *observer.Runtime
 	// nodes is nil until a process of Node.js is to be collected.
 	nodes *nodeGroup
+	// stocktaking is nil until a process has been read.
+	stocktaking *stocktaking
 }
 
 type process struct {
@@ -49,6 +52,11 @@ type process struct {
 	collector *collector
 	// inspector is nil unless it is such a Node.js. All of those share one collector.
 	inspector *inspector
+	// language is "" if it is not known. isLeakTest is true if the process was started for a leak test.
+	language   string
+	isLeakTest bool
+	// heapPlaces gets the places in the heap of a JVM or of Node.js. It is shared by the processes of a container.
+	heapPlaces *heapPlaces
 }
 
 // IDs are those of the processes in a cgroup.
@@ -63,6 +71,10 @@ func (r *Reader) Read(pids []string, limit *scenarios.Bytes) *observer.Runtime {
 	}
 	before, most := r.known, int64(-1)
 	r.known, r.looked, r.found = map[[2]string]*process{}, time.Now(), nil
+	if r.stocktaking == nil {
+		r.stocktaking = &stocktaking{}
+	}
+	var all []process
 	var chosen *process
 	var inspectors []*inspector
 	var cache, saving *trial.LiveUse // of any process
@@ -71,7 +83,7 @@ func (r *Reader) Read(pids []string, limit *scenarios.Bytes) *observer.Runtime {
 		executable, _ := os.Readlink(dir + "/exe") // then nothing else can be read either
 		p := before[[2]string{pid, executable}]
 		if p == nil {
-			p = &process{dir: dir}
+			p = &process{dir: dir, heapPlaces: &r.stocktaking.heap}
 		}
 		r.known[[2]string{pid, executable}] = p
 		// The first look leaves out a passing probe. A runtime may be loaded late, so there are more, ever rarer.
@@ -80,11 +92,12 @@ func (r *Reader) Read(pids []string, limit *scenarios.Bytes) *observer.Runtime {
 		}
 		if p.inspector != nil {
 			if r.nodes == nil {
-				r.nodes = newNodeGroup()
+				r.nodes = newNodeGroup(p.collectsEvery(), p.heapPlaces)
 			}
 			p.collector = r.nodes.collector
 			inspectors = append(inspectors, p.inspector)
 		}
+		all = append(all, *p)
 		if size := p.size(); size > most {
 			chosen, most = p, size
 		}
@@ -99,6 +112,7 @@ func (r *Reader) Read(pids []string, limit *scenarios.Bytes) *observer.Runtime {
 		r.found = new(*chosen.runtime)
 		r.found.Cache, r.found.Saving = cache, saving
 		r.found.LiveData, r.found.Collections = chosen.collector.liveData()
+		r.found.Inventory = r.stocktaking.take(all, pids)
 	}
 	return r.found
 }
@@ -135,25 +149,37 @@ func (p *process) read(executable string, limit scenarios.Bytes) {
 	command := strings.Split(content(p.dir+"/cmdline"), "\x00")
 	seen := runtimes.Process{Limit: limit, Program: runtimes.Program{Command: command, Env: variablesOf(p.dir)}}
 	seen.Executable = filepath.Base(executable)
+	leakTest := seen.Env[runtimes.LeakTestVariable]
+	p.isLeakTest = leakTest != ""
+	if p.language == "" && isGo(p.dir) {
+		p.language = trial.Go
+		if leakTest == runtimes.DumpsGoroutines {
+			time.AfterFunc(trial.DumpAfter, func() { _ = signal(p.dir, syscall.SIGQUIT) }) // it may have ended
+		}
+	}
 	starting := false
 	switch name := filepath.Base(executable); {
 	case strings.Contains(maps, "/libj9vm"):
 		seen.Kind = runtimes.OpenJ9
 	case strings.Contains(maps, "/libjvm.so"):
 		seen.Kind = runtimes.HotSpot
+		p.language = trial.Java
 		starting = p.readCounters(&seen, maps)
 	case strings.Contains(maps, "/libcoreclr.so"), strings.Contains(maps, "/memfd:doublemapper"): // a single file has only the second
 		seen.Kind, seen.Config = runtimes.DotNet, p.runtimeConfig(executable, seen.Command)
 	case (name == "node" || name == "nodejs") && !launcher.MatchString(content(p.dir+"/cmdline")):
 		command, known := nodeCommand(p.dir)
 		seen.Kind = runtimes.Node
+		p.language = trial.NodeJS
 		seen.Command = command
 		seen.HidesCommand = !known
 		if seen.Collected() {
-			p.inspector = &inspector{dir: p.dir}
+			p.inspector = &inspector{dir: p.dir, samples: p.isLeakTest}
 		}
 	case seen.Env["GOGC"] == "off":
 		seen.Kind = runtimes.Go
+	case strings.HasPrefix(name, "python"), strings.Contains(maps, "/libpython"):
+		p.language = "Python"
 	}
 	p.recognised = seen.Kind != runtimes.Other
 	p.runtime, p.settled = nil, p.recognised && !starting
@@ -176,7 +202,8 @@ func (p *process) readCounters(seen *runtimes.Process, maps string) (starting bo
 	}
 	seen.Arguments, seen.Capacity, seen.Serial = c.texts["java.rt.vmArgs"], c.capacity(), c.texts["sun.gc.policy.name"] == "Copy:MSC"
 	if seen.Collected() {
-		p.collector = newCollector(liveDataOfJVM(p.dir+"/root/tmp/.java_pid"+filepath.Base(path), path))
+		socket := p.dir + "/root/tmp/.java_pid" + filepath.Base(path)
+		p.collector = newCollector(p.collectsEvery(), liveDataOfJVM(socket, path, p.heapPlaces))
 	}
 	return false
 }

@@ -164,7 +164,9 @@ func (c *check) goal(g trial.Goal) baseline.Goal {
 	case c.isFirst():
 		goal.Kind = baseline.Quick{}
 	case c.earlier != nil:
-		goal.Kind = baseline.Stored{Goal: c.earlier.Goal, Trials: reportdir.Comparable(*c.earlier)}
+		stored := baseline.Stored{Goal: c.earlier.Goal, Trials: reportdir.Comparable(*c.earlier)}
+		_, stored.LeakTrials = baseline.SplitOffLeakTest(c.earlier.Trials)
+		goal.Kind = stored
 	case c.Next != nil:
 		goal.Kind = baseline.Release{}
 	default:
@@ -176,7 +178,9 @@ func (c *check) goal(g trial.Goal) baseline.Goal {
 func (c *check) plan() testbed.Plan {
 	expect := func(g trial.Goal) cluster.Estimate {
 		trials, load := baseline.Expect(c.goal(g))
-		return cluster.Estimate{Trials: trials, Time: load + time.Duration(trials)*cluster.AroundTrial(g)}
+		estimate := cluster.Estimate{Trials: trials, Time: load + time.Duration(trials)*cluster.AroundTrial(g)}
+		estimate.TestsLeaks = g.Shaped && g.Job == nil && g.MayGoOn(g.Tuning.Confirm) && !c.isFirst()
+		return estimate
 	}
 	trials := cluster.Trials{Budget: c.MaxTime, Replicas: c.pods, Expect: expect}
 	planSecondCopy(&trials, c.before)
@@ -212,8 +216,9 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 	closing.Go(m.CloseBefore)
 	report := reportdir.ReportOf(r.contents)
 	warnings, notes := r.remarks()
-	report.Warnings = slices.Concat(warnings, trial.Warnings(trials...))
-	review := r.reviewReport(ctx, trials, &report)
+	atTheirRates, _ := baseline.SplitOffLeakTest(trials)
+	report.Warnings = slices.Concat(warnings, trial.Warnings(atTheirRates...))
+	review := r.reviewReport(ctx, atTheirRates, &report)
 	isRestored := r.bed.Close() == nil // the run reports that error at its end
 	closing.Wait()
 	stopped = errors.Join(stopped, c.checkNodesOfBaseline(r))

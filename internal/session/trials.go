@@ -30,7 +30,7 @@ func (r *run) RunTrial(ctx context.Context, step trial.Step) (trial.Observation,
 		}
 	}
 	o.Live = r.liveFacts()
-	if err == nil && ctx.Err() == nil && step.Purpose != trial.Stalled {
+	if err == nil && ctx.Err() == nil && step.Purpose != trial.Stalled && step.Purpose != trial.LiveData {
 		r.compareCopyWithLive(ctx, &o)
 	}
 	return o, err

@@ -170,6 +170,10 @@ func (c *search) runTrials(ctx context.Context, r *run) (Result, error) {
 		values.Warnings = append(values.Warnings, *own)
 	}
 	r.decideMembers(ctx, values)
+	if err == nil {
+		err = r.followUpLeak(ctx, trials, values)
+		last.Reason = values.Why
+	}
 	if len(values.Unsettled) > 0 && values.Leak == nil {
 		values.Why += howToGoOn(r.goal().Tuning, trials)
 		last.Reason = values.Why

@@ -5,10 +5,12 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/observer"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // addContacts keeps them for the life of the Pod.
@@ -64,6 +66,24 @@ func (g *log) addHosts(r row) {
 	}
 	for name, addresses := range *r.Hosts {
 		g.hosts[name] = lists.AppendNew(g.hosts[name], addresses...)
+	}
+}
+
+// namePeers replaces the addresses among the places of the row's connections by their host names. Those are the same
+// in both versions of a check, and tell the reader more.
+func (g *log) namePeers(r row) {
+	for _, c := range r.Readings {
+		if c.Sample == nil || c.Sample.Runtime == nil || c.Sample.Runtime.Inventory == nil {
+			continue
+		}
+		peers := c.Sample.Runtime.Inventory.Places[trial.ConnectionLeak]
+		for _, name := range slices.Sorted(maps.Keys(g.hosts)) {
+			for _, address := range g.hosts[name] {
+				for i := range peers {
+					peers[i].Name = strings.Replace(peers[i].Name, " "+address.String()+":", " "+name+":", 1)
+				}
+			}
+		}
 	}
 }
 

@@ -57,6 +57,7 @@ func (g *log) add(text []byte, arrived time.Time) {
 	g.rows = append(g.rows, r)
 	g.addContacts(r)
 	g.addHosts(r)
+	g.namePeers(r)
 }
 
 // forget begins a trial. It keeps the newest row, which is the first sample of that trial.

@@ -29,6 +29,7 @@ func rules() []rule {
 		{``, "version workload traffic scenarios slos tuning check ci", ""},
 		{`ci`, "manifests flags paths", ""}, // no run reads them
 		{`check`, "fail_on_change accepted_growth", ""},
+		{`check`, "max_speedup", never}, // it would send more than the rate that the administrator allows
 		{`workload`, "kind object namespace name replicas port containers startup", ""},
 		{`workload`, "copy_patch", Patches},
 		{`workload`, "readiness stop_grace simulated", Local},

@@ -12,7 +12,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/trial"
 )
 
 // copied is a copy of the workload. It serves nobody, and is deleted at the end.
@@ -101,9 +100,7 @@ func (s *copied) open(ctx context.Context, options kube.Options, c *counters.Cou
 	if err := s.awaitLive(ctx); err != nil {
 		return nil, err
 	}
-	if s.fence.stands() || (s.Trials.Search && trial.NewGoal(s.workload.File()).PileUpRequests() > 0) {
-		c.LookUp = s.workload.HostsToLookUp()
-	}
+	c.LookUp = s.workload.HostsToLookUp()
 	return s.workload.Kube, c.Join(ctx, s.workload, s.Trials.Search || s.Trials.Stretch) // capacity and envelope raise limits too
 }
 

@@ -69,6 +69,13 @@ func (t *copyTrials) RunTrial(ctx context.Context, step trial.Step) (trial.Obser
 		t.lookForOwnCalls(ctx)
 		t.peers.add(t.runner.Goal, step, o)
 	}
+	if err == nil && ctx.Err() == nil && (step.Soak() || step.Purpose == trial.LiveData) {
+		o.Isolated = t.isIsolated(ctx)
+	}
+	if err == nil && step.DumpsGoroutines {
+		o.Goroutines = t.copy.Goroutines(ctx)
+		o.Kills = nil // Plimsoll has ended the programs itself, and their last lines have raw memory
+	}
 	if hadLoad := err == nil && o.Load != nil; hadLoad && step.Purpose == trial.Begin && ctx.Err() == nil {
 		t.dependencies = t.findDependencies(ctx)
 		o.Dependencies = &t.dependencies.Dependencies

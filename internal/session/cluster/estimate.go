@@ -21,6 +21,8 @@ type Estimate struct {
 	Dependencies string
 	// Bursts: short trials may send more than the highest rate of the scenarios.
 	Bursts bool
+	// TestsLeaks is true if a leak test follows the scenarios, which may send more.
+	TestsLeaks bool
 }
 
 const (

@@ -137,6 +137,11 @@ func (b *planLines) sends(file scenarios.File, estimate Estimate) {
 	if peak := file.PeakRate(); estimate.Bursts { // an HPA is found only later
 		text += fmt.Sprintf("; briefly up to %s (%s if it has an HPA)", units.Rate(trial.BurstFactor*peak), units.Rate(tuner.MostScaling*peak))
 	}
+	if most := file.Tuning.Check.MaxSpeedup; estimate.TestsLeaks && most > 1 {
+		text += fmt.Sprintf("; then up to %d times as much, to find leaks", most)
+	} else if estimate.TestsLeaks && most == 0 {
+		text += fmt.Sprintf("; to find leaks, up to %d times as much if the copy shares nothing", trial.MostSpeedup)
+	}
 	b.line("sends", "%s", text)
 	if file.Traffic.Learned {
 		for _, line := range traffic.Listed(file.Traffic.Hits) {

@@ -88,3 +88,14 @@ func (t *copyTrials) checkThrowaways(ctx context.Context) error {
 	}
 	return t.copy.CheckThrowaways(ctx)
 }
+
+// isIsolated reports whether the copy has talked only to Pods of the test, so that more load harms nobody else. Without
+// a fence, neither its connections nor its settings may lead anywhere else. It returns nil without a sidecar.
+func (t *copyTrials) isIsolated(ctx context.Context) *bool {
+	if t.counters.Peers() == nil {
+		return nil
+	}
+	peers, known := t.counters.Contacts(t.copy.Instances())
+	outside, err := t.copy.OutsidePeers(ctx, peers, t.counters.Hosts())
+	return new(t.fence.stands() || (known && err == nil && len(outside)+len(t.copy.Shared()) == 0))
+}

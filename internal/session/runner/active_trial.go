@@ -21,6 +21,10 @@ import (
 // drain is how long hits in flight may outlast their timeout.
 const drain = time.Second
 
+// inFlightOfLeakTest limits the hits in flight of each replica at a higher rate. A service that can't keep up then gets
+// fewer hits, and no queue builds up that would look like a leak.
+const inFlightOfLeakTest = 64
+
 type activeTrial struct {
 	*Runner
 	// Goal and File are those of the Runner, with the SLOs and the timeout of the step's standard.
@@ -54,8 +58,6 @@ type activeTrial struct {
 	goesOn          string
 	looked          time.Duration
 	enough, settled bool
-	// leaks are those for which the load was ended.
-	leaks []trial.Unsettled
 	// stall is nil until a stall was asked to begin.
 	stall *trial.StallRun
 }
@@ -98,6 +100,9 @@ func (t *activeTrial) load(ctx context.Context) error {
 	if t.step.Purpose == trial.Stalled {
 		t.letRequestsWait(&plan)
 	}
+	if t.step.Purpose == trial.LiveData && t.step.Rate > t.Goal.Scenario(t.step.Scenario).PeakRate() {
+		plan.Traffic.MaxInFlight = min(plan.Traffic.MaxInFlight, inFlightOfLeakTest*max(len(plan.Addresses), 1))
+	}
 	result, err := t.Load(ctx, plan)
 	if err != nil {
 		return err
@@ -132,9 +137,6 @@ func (t *activeTrial) hasLasted(ctx context.Context, at time.Duration) bool {
 	o.Programs = programs(t.step, t.watch.Series(), t.ready, maps.Clone(t.Heaps))
 	t.goesOn, t.settled = trial.GoesOn(t.Goal, t.step, o)
 	t.looked, t.enough = at, t.goesOn == ""
-	if t.enough {
-		t.leaks = trial.LeaksIn(t.Goal, t.step, o)
-	}
 	return t.enough
 }
 
@@ -305,7 +307,6 @@ func (t *activeTrial) addLoad(o *trial.Observation) {
 	o.Start = t.result.Started
 	o.Window = t.result.Window
 	o.Complete, o.Settled = t.result.Complete || t.enough, t.settled
-	o.Leaks = t.leaks
 	if !t.result.Uncounted {
 		o.Load = LoadOf(*t.result, t.Goal.SLOs[t.step.Scenario])
 		t.addRare(o.Load)

@@ -17,6 +17,12 @@ func (r *Runner) changeHeaps(step trial.Step) error {
 		r.Heaps = runtimes.Readings{}
 	}
 	changes := runtimes.HeapChanges{Full: step.FullHeaps, Collected: step.CollectedHeaps, Read: r.Heaps}
+	if step.Purpose == trial.LiveData {
+		changes.LeakTest = runtimes.ReadsHeaps
+	}
+	if step.DumpsGoroutines {
+		changes.LeakTest = runtimes.DumpsGoroutines
+	}
 	if changer, ok := r.Workload.(workload.HeapChanger); ok {
 		return changer.ChangeHeaps(changes)
 	}

@@ -26,6 +26,8 @@ type Check struct {
 	Differences []Difference `json:"differences"`
 	// Notes say what weakens the comparison.
 	Notes []string `json:"notes"`
+	// LeakTest is absent if the check has not looked for leaks.
+	LeakTest *trial.LeakTest `json:"leak_test,omitempty"`
 	// Change is absent unless a release was checked, or a version before was named.
 	Change *ChangeFacts `json:"change,omitempty"`
 }

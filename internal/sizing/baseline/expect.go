@@ -3,10 +3,10 @@ package baseline
 import "time"
 
 const (
-	// defaultTime is the least default for the time of all trials.
-	defaultTime = 10 * time.Minute
-	// changeTime replaces defaultTime if a change is judged. It has room for a soak that goes on, and for repeats.
-	changeTime = 14 * time.Minute
+	// defaultTime is the least default for the time of all trials. It has room for the leak test, and for repeats.
+	defaultTime = 14 * time.Minute
+	// aroundTrials is kept for starts and last counters.
+	aroundTrials = 2 * time.Minute
 )
 
 // Expect guesses how many trials a check needs, and the time of their loads.
@@ -18,6 +18,9 @@ func Expect(g Goal) (trials int, load time.Duration) {
 	}
 	for _, step := range steps {
 		load += g.Scenario(step.Scenario).Duration()
+	}
+	if g.MayGoOn(g.Tuning.Confirm) && !isKind[Quick](g) && !isKind[Job](g) { // the first trial of the leak test
+		return len(steps) + 1, load + time.Minute
 	}
 	return len(steps), load
 }
@@ -32,13 +35,10 @@ func LeastTime(g Goal) (least time.Duration) {
 
 // DefaultTime is the time limit of a check if the user gives none, in whole minutes. Each scenario may have to run twice.
 func DefaultTime(g Goal) time.Duration {
-	least := defaultTime
 	if isKind[Job](g) {
 		return g.Tuning.MaxTime
-	} else if g.judgesChange() {
-		least = changeTime
 	}
 	g.Goal = g.fitted(nil)
 	starts := aroundTrials + time.Duration(len(g.Scenarios))*time.Minute
-	return max(least, (2*LeastTime(g) + starts).Round(time.Minute))
+	return max(defaultTime, (2*LeastTime(g) + starts).Round(time.Minute))
 }

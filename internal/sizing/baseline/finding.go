@@ -107,12 +107,13 @@ func (c Check) LacksOnlyCPU(trial.Goal, []trial.Trial) bool {
 // AddFailedSearch says why the search that followed the failed check has confirmed no values. If that search has found
 // a leak, the leak becomes the cause of the failure.
 func (c *Check) AddFailedSearch(r trial.Result) {
-	if r.Leak == nil {
+	leak, found := r.LeakTest.Leak()
+	if !found {
 		c.Change.WhyNoDiff = r.Why
 		return
 	}
-	leak := *r.Leak
-	leak.Limit = 0 // it was a generous one
+	c.LeakTest = r.LeakTest
+	c.LeakTest.Growth[0].Trials = nil // they are those of the search
 	c.Why = leak.String()
 	f := Finding{Rule: Growth, Error: true, Container: leak.Container, Text: c.Why, Trials: c.Findings[0].Trials}
 	c.Findings = slices.Insert(c.Findings, 0, f)

@@ -23,7 +23,8 @@ type VersionBefore struct {
 	// WhyAlone, WhyNotBranch and ChangedKeys are those of ChangeFacts.
 	WhyAlone, WhyNotBranch string
 	ChangedKeys            []string
-	// Goal has the requests and limits of the version. Each of its Trials has the number of the trial that it repeats.
+	// Goal has the requests and limits of the version. Each of its Trials has the number of the trial that it repeats,
+	// until the version drops out of the leak test.
 	Goal   trial.Goal
 	Trials []trial.Trial
 }
@@ -87,7 +88,7 @@ func (m *Measurement) RunTested(ctx context.Context, tested trial.Runner, clock 
 		return step, more
 	}
 	run := func(ctx context.Context, step trial.Step) (trial.Observation, error) {
-		if m.Versus.Stage == Beside {
+		if _, isNeeded := m.Versus.Goal.ForVersionBefore(step, m.Versus.Trials); m.Versus.Stage == Beside && isNeeded {
 			return m.runPair(ctx, tested, step)
 		}
 		return tested.RunTrial(ctx, step)
@@ -141,7 +142,7 @@ func (m *Measurement) reviewPair(trials []trial.Trial) {
 		return (margin.Met != nil || margin.Unknown != "") && margin.Ratio != nil && *margin.Ratio > 1
 	})
 	getsLongerWarmUp := len(trials) == 1 && m.beganCold(trials)
-	if m.dropIfBroken() || t.Verdict.Judgement != trial.Fail || getsLongerWarmUp {
+	if m.dropIfBroken() || t.Verdict.Judgement != trial.Fail || getsLongerWarmUp || t.Step.Purpose == trial.LiveData {
 		return
 	}
 	if failsAlike(leastNoise, before, t) || (missesAnSLO && !isFinal(t)) {
@@ -176,6 +177,9 @@ func (m *Measurement) RunBefore(ctx context.Context, trials []trial.Trial) {
 	}
 	m.Versus.Stage = Measured
 	for _, t := range trials[len(m.Versus.Trials):] {
+		if _, isNeeded := m.Versus.Goal.ForVersionBefore(t.Step, m.Versus.Trials); !isNeeded {
+			continue
+		}
 		var until atomic.Int64
 		until.Store(int64(timeToMatch(t.Step, t.Observation)))
 		before, err := m.repeat(ctx, t.Step, &until)
@@ -196,6 +200,7 @@ func (m *Measurement) RunBefore(ctx context.Context, trials []trial.Trial) {
 // for until, which is 0 while that time is not known.
 func (m *Measurement) repeat(ctx context.Context, step trial.Step, until *atomic.Int64) (trial.Trial, error) {
 	v := m.before
+	step, _ = v.Goal.ForVersionBefore(step, m.Versus.Trials)
 	step.Settings = v.Goal.Before
 	step.ToTheEnd = true
 	step.Staggered = m.Versus.Stage == Beside

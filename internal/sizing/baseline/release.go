@@ -94,10 +94,10 @@ func (g Goal) forShortTrial(step trial.Step, trials []trial.Trial) trial.Step {
 }
 
 // fillsHeapsInShortTrial reports whether the short scenario has to show that a full heap fits. It need not if the soak
-// has read the processes, and a later soak fills the heap of each JVM among them.
+// has read the processes, and the leak test fills the heap of each JVM among them.
 func (g Goal) fillsHeapsInShortTrial(trials []trial.Trial) bool {
 	isRead := slices.ContainsFunc(trials, func(t trial.Trial) bool { return len(t.Observation.Programs) > 0 })
-	return !isRead || !g.readsLiveData()
+	return !isRead || !g.MayGoOn(g.Tuning.Confirm)
 }
 
 // withFullHeaps makes each JVM touch its whole heap at the start of step, because a heap fills sooner or later.

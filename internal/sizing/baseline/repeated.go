@@ -20,6 +20,8 @@ type Stored struct {
 	// Goal and Trials are those of the baseline.
 	Goal   trial.Goal
 	Trials []trial.Trial
+	// LeakTrials are those of the baseline's leak test.
+	LeakTrials []trial.Trial
 }
 
 // Two trials, a soak and the short scenario, are enough if both pass and nothing seems worse.
@@ -42,7 +44,7 @@ func (Repeated) next(g Goal, trials []trial.Trial, elapsed time.Duration) (trial
 
 func (Repeated) assess(g Goal, c *Check, all []trial.Trial) (doubt string) {
 	return c.assessLoads(g, all, func(g Goal, trials []trial.Trial) string {
-		if before, _ := splitOffLiveData(g.Versus.Trials); len(before) > 0 {
+		if before, _ := SplitOffLeakTest(g.Versus.Trials); len(before) > 0 {
 			return c.addComparison(g, before, trials, Compare(before, trials))
 		}
 		if len(trials) < mostTrials && !settled(trials) && !c.Filling {
@@ -62,7 +64,7 @@ func (s Stored) assess(g Goal, c *Check, all []trial.Trial) (doubt string) {
 // lackOfRepeats returns a doubt if the time has run out before the trials that would have decided the check.
 func (g Goal) lackOfRepeats(trials []trial.Trial) string {
 	why := undecided(g, trials)
-	if why == "" || len(trials) >= mostTrials || settled(trials) || slices.ContainsFunc(trials, g.leaks) {
+	if why == "" || len(trials) >= mostTrials || settled(trials) {
 		return ""
 	}
 	return "there was no time left for the trials that would decide: " + why
@@ -96,7 +98,7 @@ func ownTrials(trials []trial.Trial) []trial.Trial {
 func nextOfTwo(g Goal, trials []trial.Trial, elapsed time.Duration) (step trial.Step, ok bool) {
 	n := len(trials)
 	compared := n >= 2 && isKind[Stored](g) && !singleRepeat(g.storedTrials(), trials) && undecided(g, trials) == ""
-	growing := n >= 2 && (g.filling(trials) != "" || slices.ContainsFunc(trials, g.leaks))
+	growing := n >= 2 && g.filling(trials) != ""
 	enough := settled(trials) || growing || ((n >= mostTrials || compared) && !g.wantsMore(trials))
 	if enough || (n >= 2 && elapsed+trials[n-2].Elapsed > g.MaxTime) {
 		return trial.Step{}, false

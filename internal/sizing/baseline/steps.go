@@ -10,23 +10,22 @@ import (
 // chooser returns the next scenario of a check, as Kind.next does, but leaves its lengths open.
 type chooser func(g Goal, trials []trial.Trial, elapsed time.Duration) (trial.Step, bool)
 
-// nextLoad returns the trial that choose asks for, with its lengths. The soak that reads live data comes last.
+// nextLoad returns the trial that choose asks for, with its lengths. The leak test comes last.
 func (g Goal) nextLoad(all []trial.Trial, elapsed time.Duration, choose chooser) (trial.Step, bool) {
-	trials, liveData := splitOffLiveData(all)
+	trials, leakTest := SplitOffLeakTest(all)
 	g.Goal = g.fitted(trials)
 	cold := g.beganCold(trials) && (repeatedLonger(trials) || (len(trials) == 1 && elapsed+LeastTime(g) <= g.MaxTime))
 	if cold {
 		trials = trials[1:]
 	}
 	step, ok := choose(g, trials, elapsed)
-	if !ok || len(liveData) > 0 {
-		step, ok = g.nextForLiveData(slices.Concat(trials, liveData), elapsed)
-		return g.settling(step, elapsed), ok
+	if !ok || len(leakTest) > 0 {
+		return g.nextForLeaks(slices.Concat(trials, leakTest), elapsed)
 	}
 	if cold && len(trials) == 0 {
 		step.Reason += ", after a longer warm-up"
 	}
-	return g.settling(g.Timed(step), elapsed), true
+	return g.watchedForLeaks(g.Timed(step)), true
 }
 
 // everyScenario returns a step for each scenario, the soak first.
@@ -56,35 +55,12 @@ func (g Goal) furtherStep(scenario string) trial.Step {
 		Reason: "scenario " + scenario + " at the current limits"}
 }
 
-const (
-	// aroundTrials is kept for starts and last counters when a trial may go on.
-	aroundTrials = 2 * time.Minute
-	// longestFirst is how long a first answer watches memory that grows.
-	longestFirst = 5 * time.Minute
-)
-
-// settling lets a soak, or the one trial of a first answer, go on while memory is about to reach its limit, or may
-// leak. The other scenarios keep their time.
-func (g Goal) settling(step trial.Step, elapsed time.Duration) trial.Step {
-	isQuick := isKind[Quick](g)
-	isSoak := step.Purpose == trial.Confirm || step.Purpose == trial.LiveData
-	if (!isSoak && !isQuick) || !g.MayGoOn(step.Scenario) {
-		return step
+// watchedForLeaks marks a soak, or the one trial of a first answer, as the start of the leak test, if the scenario file
+// leaves its length open.
+func (g Goal) watchedForLeaks(step trial.Step) trial.Step {
+	if (step.Purpose == trial.Confirm || isKind[Quick](g)) && g.MayGoOn(step.Scenario) && g.MayGoOn(g.Tuning.Confirm) {
+		step.Settle = &trial.Settle{Most: step.Lengths.Window, Leaks: true}
 	}
-	left := g.MaxTime - elapsed - aroundTrials - g.Scenario(step.Scenario).Warmup
-	for _, other := range g.Scenarios {
-		if other.Name != step.Scenario && !isQuick {
-			left -= other.Duration()
-		}
-	}
-	if isQuick {
-		left = min(left, longestFirst)
-	}
-	if g.looksForLeaks() {
-		left = min(left, longestWatch)
-	}
-	step.Settle = &trial.Settle{Most: max(left.Truncate(time.Second), step.Lengths.Window), Leaks: g.looksForLeaks()}
-	step.Settle.HeapsFollow = step.Purpose == trial.Confirm && g.readsLiveData()
 	return step
 }
 

@@ -38,11 +38,12 @@ func (c *Check) findTooLarge(g Goal, all []trial.Trial) {
 	}
 }
 
-// measured leaves out the trials that were repeated because they show no usage.
+// measured leaves out the leak test, and the trials that were repeated because they show no usage.
 func measured(trials []trial.Trial) []trial.Trial {
 	return slices.DeleteFunc(slices.Clone(trials), func(t trial.Trial) bool {
 		o := t.Observation
-		return t.Verdict.Judgement == trial.Inconclusive && (o.Job != nil || o.Has(trial.CountersMissing))
+		isUnread := t.Verdict.Judgement == trial.Inconclusive && (o.Job != nil || o.Has(trial.CountersMissing))
+		return isUnread || t.Step.Purpose == trial.LiveData
 	})
 }
 

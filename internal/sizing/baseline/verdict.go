@@ -21,20 +21,18 @@ func (c *Check) assessLoads(g Goal, all []trial.Trial, compare func(Goal, []tria
 			units.Time(all[0].Observation.Warmup), all[0].Verdict.Why)
 		all = all[1:]
 	}
-	asInProduction, liveData := splitOffLiveData(all)
 	trials := ownTrials(all)
 	filling := g.filling(trials)
 	c.Filling = filling != ""
-	doubt := cmp.Or(filling, c.judgeScenarios(g, all), c.judgeLiveData(g, asInProduction, liveData), compare(g, trials))
+	doubt := cmp.Or(filling, c.judgeScenarios(g, all), compare(g, trials), c.findLeaks(g, all))
 	if g.Tuning.Check.FailOnChange && g.Versus.Stage != Absent && len(c.Differences) == 0 {
 		doubt = cmp.Or(doubt, "check.fail_on_change is set, but no figure could be compared with the version before")
 	}
-	if growth := c.findLeaks(g, all); c.Change != nil {
-		c.Change.Growth = growth
+	if c.Change != nil && c.LeakTest != nil {
+		c.Change.Growth = memoryGrowth(c.LeakTest, g)
 	}
 	c.findMisfits(g, all)
 	c.findGrowth(trials)
-	c.findOpenGrowth(all)
 	c.Notes = append(c.Notes, trial.Caveats(trials...)...)
 	return doubt
 }
@@ -129,7 +127,7 @@ func (c *Check) addComparison(g Goal, before, trials []trial.Trial, all Comparis
 	return doubt
 }
 
-// filling says which memory was about to reach its limit in the last soak, or in a first answer; "" if none was.
+// filling says which memory was about to reach its limit in a soak or a first answer of a fixed length; "" if none was.
 func (g Goal) filling(trials []trial.Trial) string {
 	for _, t := range slices.Backward(trials) {
 		if (t.Step.Purpose != trial.Confirm && !isKind[Quick](g)) || t.Verdict.Judgement != trial.Pass {
@@ -137,13 +135,10 @@ func (g Goal) filling(trials []trial.Trial) string {
 		}
 		u, found := g.AboutToFill(t)
 		before, _ := g.counterpart(t)
-		if _, shared := g.AboutToFill(before); !found || shared || (t.Step.Settle != nil && t.Step.Settle.Leaks) {
+		if _, shared := g.AboutToFill(before); !found || shared {
 			break
 		}
-		remedy := "raise --max-time"
-		if t.Step.Settle == nil || isKind[Quick](g) {
-			remedy = "run \"plimsoll tune\", with \"for: auto\" in its soak"
-		}
+		const remedy = "run \"plimsoll tune\", with \"for: auto\" in its soak"
 		return fmt.Sprintf("%s. No SLO is missed yet; to see whether the growth stops, %s", u, remedy)
 	}
 	return ""
@@ -157,7 +152,6 @@ func (c *Check) findGrowth(trials []trial.Trial) {
 		}
 		for _, g := range t.Verdict.Growth {
 			switch {
-			case g.Metric == metric.MemoryUse && t.Step.Settle != nil && t.Step.Settle.Leaks: // leaks.go judges it
 			case g.Metric == metric.MemoryUse && c.hasLeakOf(g.Container):
 			case g.Trend == trial.Grows:
 				c.add(Finding{Rule: Growth, Container: g.Container, Text: g.Why}, t)

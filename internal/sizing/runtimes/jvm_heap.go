@@ -77,6 +77,24 @@ type HeapChanges struct {
 	Full, Collected []string
 	// Read is what earlier trials know of them.
 	Read Readings
+	// LeakTest is the value of LeakTestVariable in the collected containers, or "" outside a leak test.
+	LeakTest string
+}
+
+// LeakTestVariable tells the reader of a process what to do in a leak test: ReadsHeaps or DumpsGoroutines.
+const (
+	LeakTestVariable = "PLIMSOLL_LEAK_TEST"
+	ReadsHeaps       = "heaps"
+	DumpsGoroutines  = "goroutines"
+)
+
+// Variables returns the names and values of the variables that a container gets in a leak test. With GOGC=10, the
+// memory of a Go program follows its live data, however rarely that program would otherwise collect.
+func (h HeapChanges) Variables(container string) [][2]string {
+	if h.LeakTest == "" || !slices.Contains(h.Collected, container) {
+		return nil
+	}
+	return [][2]string{{LeakTestVariable, h.LeakTest}, {"GOGC", "10"}}
 }
 
 // Any is true if a container is named.

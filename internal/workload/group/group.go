@@ -109,6 +109,7 @@ func (g Group) WatchPeers(context.Context) func(from, to time.Time) []trial.Peer
 func (g Group) ChangeHeaps(changes runtimes.HeapChanges) error {
 	return g.Each(func(_ int, m *Member) error {
 		own := runtimes.HeapChanges{Full: m.Containers(changes.Full), Collected: m.Containers(changes.Collected), Read: runtimes.Readings{}}
+		own.LeakTest = changes.LeakTest
 		for _, container := range slices.Concat(own.Full, own.Collected) {
 			own.Read[container] = changes.Read[m.Qualified(container)]
 		}

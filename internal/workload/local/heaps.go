@@ -54,6 +54,10 @@ func (l *Local) withChangedHeaps(settings trial.Settings) scenarios.File {
 		}
 		options := strings.TrimSpace(own + " " + more)
 		file.Workload.Containers[i].Env = append(slices.Clip(c.Env), scenarios.Variable{Name: runtimes.FillVariable, Value: scenarios.NewSecret(options)})
+		for _, v := range l.nextHeaps.Variables(c.Name) {
+			env := &file.Workload.Containers[i].Env
+			*env = append(*env, scenarios.Variable{Name: v[0], Value: scenarios.NewSecret(v[1])})
+		}
 	}
 	return file
 }

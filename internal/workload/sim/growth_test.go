@@ -35,9 +35,10 @@ func TestCheckFailsOnlyANewLeak(t *testing.T) {
 		earlier, _ := checkOf(t, s, goal, nil, 1)
 		s, _ = leaking(t, c.now)
 		trials, check := checkOf(t, s, goal, earlier, 2)
-		if soak := trials[0].Observation.Window; check.Judgement != c.want || (soak > 3*time.Minute) != (c.now > 0) ||
-			soak > 5*time.Minute {
-			t.Errorf("from %vMi to %vMi an hour, after a soak of %v: %s: %s", c.before, c.now, soak, check.Judgement, check.Why)
+		_, followUp := baseline.SplitOffLeakTest(trials)
+		if check.Judgement != c.want || (len(followUp) > 0) != (c.want == trial.Fail) {
+			t.Errorf("from %vMi to %vMi an hour, after %d trials: %s: %s", c.before, c.now, len(trials), check.Judgement,
+				check.Why)
 		}
 	}
 }

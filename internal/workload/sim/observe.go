@@ -81,7 +81,6 @@ func (t *trialRun) run() trial.Observation {
 			o.Load, o.Containers = t.load(worst, offered, ok, o.Window), t.containers(worst, o.Window)
 			why, settled := trial.GoesOn(t.goal, t.step, o)
 			if why == "" || past%time.Minute < time.Second && t.lost(o) { // asking more often would double the time of a benchmark
-				o.Leaks = trial.LeaksIn(t.goal, t.step, o)
 				o.Settled, length = settled, n
 			}
 		}

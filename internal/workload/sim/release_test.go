@@ -135,6 +135,7 @@ func runsAJVM(v *version) {
 func TestAReleaseAnswersForWhatItChanges(t *testing.T) {
 	strict := func(v *version) { v.goal.Tuning.Check.FailOnChange = true }
 	accepts := func(v *version) { v.goal.Tuning.Check.AcceptedGrowth = 150 * scenarios.MiB }
+	faster := func(v *version) { v.goal.Tuning.Check.MaxSpeedup = 20 }
 	tooLarge := func(v *version) { v.Containers[0].Anon = 600 * scenarios.MiB }
 	requestsLess := func(v *version) { v.goal.Before[0].CPURequest = 50 }
 	for name, c := range map[string]struct {
@@ -146,6 +147,7 @@ func TestAReleaseAnswersForWhatItChanges(t *testing.T) {
 	}{
 		"no change":               {},
 		"a cache that fills":      {after: leaksBy(600, 15)},
+		"a slow cache":            {before: faster, after: both(faster, leaksBy(120, 40))},
 		"a slow leak":             {after: leaksBy(100, 0), fails: baseline.Growth},
 		"a leak in a JVM":         {before: runsAJVM, after: both(runsAJVM, leaksBy(100, 0)), fails: baseline.Growth},
 		"a JVM without a leak":    {before: runsAJVM, after: runsAJVM},
@@ -252,16 +254,6 @@ func TestASearchRepeatsNoSoakAtValuesThatAreTooLow(t *testing.T) {
 		if limit := done.Step.Settings[0].MemoryLimit; limit < scenarios.GiB {
 			t.Errorf("trial %d had a limit of %v: %s", done.Number, limit, done.Step.Reason)
 		}
-	}
-}
-
-func TestALastSampleDoesNotUndoALeak(t *testing.T) {
-	v := healthyVersion(t, leaksBy(100, 0))
-	trials, _ := checkBeside(t, healthyVersion(t), v, 1)
-	soak := trials[0]
-	soak.Observation.Seconds = soak.Observation.Seconds[:len(soak.Observation.Seconds)-30]
-	if u := trial.GrowthAtEnd(v.goal, soak.Step, soak.Observation, 0); !v.goal.IsLeak(u) {
-		t.Errorf("the soak was ended for a leak, but %s", u)
 	}
 }
 

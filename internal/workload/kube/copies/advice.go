@@ -1,6 +1,7 @@
 package copies
 
 import (
+	"errors"
 	"maps"
 	"slices"
 
@@ -39,6 +40,10 @@ func (k *Copy) AdaptTemplate(e *objects.Edit) error {
 		if options != "" {
 			c.Env = withJavaOptions(c, k.NextHeapChanges.Read[c.Name].LastOptions, options)
 		}
+		for _, v := range k.NextHeapChanges.Variables(c.Name) {
+			others := slices.DeleteFunc(slices.Clone(c.Env), func(own core.EnvVar) bool { return own.Name == v[0] })
+			c.Env = append(others, core.EnvVar{Name: v[0], Value: v[1]})
+		}
 		fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&c)
 		if err != nil {
 			return err
@@ -51,7 +56,7 @@ func (k *Copy) AdaptTemplate(e *objects.Edit) error {
 			}
 		}
 	}
-	return k.writeSidecars(e)
+	return errors.Join(k.writeAttachVolume(e), k.writeSidecars(e))
 }
 
 // withAdvice returns the container with its variables and arguments changed as advised. The variables keep their order,

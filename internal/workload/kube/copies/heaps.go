@@ -1,15 +1,23 @@
 package copies
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"path"
 	"slices"
 	"strings"
 	"time"
 
 	core "k8s.io/api/core/v1"
 
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/process/places"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload"
+	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 var _ workload.HeapChanger = (*Copy)(nil)
@@ -41,6 +49,66 @@ func (k *Copy) JVMs(ctx context.Context) []string {
 		log, err := k.Client().Typed.CoreV1().Pods(pods[0].Namespace).GetLogs(pods[0].Name, options).DoRaw(ctx)
 		return err != nil || !strings.Contains(string(log), runtimes.FillNotice)
 	})
+}
+
+// attachVolume is the emptyDir in which a JVM with a read-only root can open its attach socket.
+const attachVolume = "plimsoll-tmp"
+
+// writeAttachVolume mounts an emptyDir at /tmp in each JVM that is to be read and can't write there. It takes that
+// volume away again once no JVM needs it.
+func (k *Copy) writeAttachVolume(e *objects.Edit) (err error) {
+	at := func(keys ...string) objects.Path { return append(objects.Path{"spec", "template", "spec"}, keys...) }
+	put := func(field objects.Path, entry map[string]any, isWanted bool) {
+		before, _ := field.At(e.Object).([]any)
+		list := slices.DeleteFunc(slices.Clone(before), func(v any) bool {
+			return objects.Path{"name"}.At(v.(map[string]any)) == attachVolume
+		})
+		if isWanted {
+			list = append(list, entry)
+		}
+		if isWanted || len(list) < len(before) {
+			err = errors.Join(err, e.Put(field, list, 0))
+		}
+	}
+	isUsed := false
+	for _, c := range kubernetes.LongRunning(k.Pod().Spec) {
+		heap := k.NextHeapChanges.Read[c.Name].Heap
+		isRead := heap != nil && heap.Fillable && slices.Contains(k.NextHeapChanges.Collected, c.Name)
+		isReadOnly := c.SecurityContext != nil && *cmp.Or(c.SecurityContext.ReadOnlyRootFilesystem, new(false))
+		hasTmp := slices.ContainsFunc(c.VolumeMounts, func(m core.VolumeMount) bool {
+			return path.Clean(m.MountPath) == "/tmp"
+		})
+		isWanted := isRead && isReadOnly && !hasTmp
+		isUsed = isUsed || isWanted
+		mounts := at(kube.ContainerListOf(k.Pod().Spec, c.Name), "["+c.Name+"]", "volumeMounts")
+		put(mounts, map[string]any{"name": attachVolume, "mountPath": "/tmp"}, isWanted)
+	}
+	put(at("volumes"), map[string]any{"name": attachVolume, "emptyDir": map[string]any{}}, isUsed)
+	return err
+}
+
+// Goroutines returns the creators of the goroutines that the Go programs of the first Pod have listed as they ended, by
+// container. Nothing else of the logs is kept.
+func (k *Copy) Goroutines(ctx context.Context) map[string][]trial.LeakPlace {
+	const longestDump = 32 << 20
+	ctx, cancel := context.WithTimeout(ctx, 2*logWithin)
+	defer cancel()
+	all := map[string][]trial.LeakPlace{}
+	pods := k.CurrentPods()
+	for _, container := range k.HeapChanges.Collected {
+		for _, previous := range []bool{false, true} { // the container may have restarted by now
+			if len(pods) == 0 || len(all[container]) > 0 {
+				break
+			}
+			options := &core.PodLogOptions{Container: container, Previous: previous, LimitBytes: new(int64(longestDump))}
+			logs := k.Client().Typed.CoreV1().Pods(pods[0].Namespace).GetLogs(pods[0].Name, options)
+			if dump, err := logs.Stream(ctx); err == nil {
+				all[container] = places.OfGoroutines(dump)
+				_ = dump.Close() // it was only read
+			}
+		}
+	}
+	return all
 }
 
 // withJavaOptions returns the variables of container c with options appended to the variable runtimes.FillVariable.

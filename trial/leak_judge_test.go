@@ -1,0 +1,221 @@
+package trial
+
+import (
+	"math"
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/plimsoll/plimsoll/scenarios"
+)
+
+// holding says what a made-up service holds after so many hits and seconds, at its present rate.
+type holding func(hits, seconds, rate float64) float64
+
+// madeUp is a service whose soak has 50 hits a second under a memory limit of 512Mi.
+type madeUp struct {
+	kind   LeakKind
+	holds  holding
+	shares bool
+	// noise is the standard deviation of each reading, and unread is true if the heap gives none.
+	noise  float64
+	unread bool
+	// places has the share of the growth that each place has.
+	places map[string]float64
+
+	random        *rand.Rand
+	hits, seconds float64
+}
+
+func leakGoal() Goal {
+	soak := scenarios.Scenario{Name: "soak", Kind: scenarios.Soak, AutoLength: true,
+		Stages: []scenarios.Stage{{From: 50, To: 50, For: 140 * time.Second}}}
+	g := Goal{Scenarios: []scenarios.Scenario{soak}, Shaped: true, FillsHeaps: true}
+	g.Tuning.Confirm = "soak"
+	g.Before = Settings{{Container: "app", Resources: scenarios.Resources{MemoryLimit: 512 * scenarios.MiB}}}
+	return g
+}
+
+// run returns the trial of a step, which ends early if the memory reaches its limit.
+func (m *madeUp) run(g Goal, step Step, number int) Trial {
+	load := step.Load(g.Scenario("soak"))
+	o := Observation{Fresh: step.Fresh, Load: &Load{}, Isolated: new(!m.shares), Complete: true}
+	o.Containers = []ContainerUse{{Container: "app", MemoryLimit: 512 * scenarios.MiB, CPU: new(0.03)}}
+	if m.kind == HeapLeak {
+		o.Programs = []Program{{Container: "app", Heap: &Heap{NodeJS: true, Least: 256 * scenarios.MiB, Most: 256 * scenarios.MiB}}}
+	}
+	if step.Fresh {
+		m.hits, m.seconds = 0, 0
+	}
+	for at := time.Second; at <= load.Duration() && len(o.Kills) == 0; at += time.Second {
+		m.hits += load.PeakRate()
+		m.seconds++
+		held := m.holds(m.hits, m.seconds, load.PeakRate()) + m.noise*m.random.NormFloat64()
+		c := ContainerSecond{Anonymous: new(60 * scenarios.MiB)}
+		if m.kind == MemoryLeak {
+			*c.Anonymous += scenarios.Bytes(held)
+		}
+		if at%(5*time.Second) == 0 {
+			c.Inventory = &Inventory{DescriptorLimit: 20000, Counts: map[LeakKind]float64{m.kind: math.Floor(10 + held)}}
+			c.Inventory.Places = map[LeakKind][]LeakPlace{}
+			for name, share := range m.places {
+				c.Inventory.Places[m.kind] = append(c.Inventory.Places[m.kind], LeakPlace{Name: name, Amount: share * held})
+			}
+			if len(step.CollectedHeaps) > 0 && !m.unread {
+				c.LiveData = new(8*scenarios.MiB + scenarios.Bytes(held))
+			}
+		}
+		if *c.Anonymous > 512*scenarios.MiB {
+			o.Kills = []Kill{{Kind: OOMKill, Container: "app", At: at}}
+		}
+		o.Seconds = append(o.Seconds, Second{At: at, Throughput: load.PeakRate(), Containers: []ContainerSecond{c}})
+	}
+	return Trial{Number: number, Step: step, Observation: o, Verdict: Verdict{Judgement: Pass}}
+}
+
+// testLeaks gives both versions a soak and the leak test, and returns its result and the trials of the new version.
+func testLeaks(before, after madeUp, seed uint64) (*LeakTest, []Trial) {
+	g := leakGoal()
+	after.random = rand.New(rand.NewPCG(seed, 1))
+	before.random = after.random
+	var trials, earlier []Trial
+	step := Step{Purpose: Confirm, Settings: g.Before, Scenario: "soak", Fresh: true}
+	for more := true; more; step, more = g.NextLeakTrial(trials, earlier) {
+		trials = append(trials, after.run(g, step, len(trials)+1))
+		if own, isNeeded := g.ForVersionBefore(step, earlier); isNeeded {
+			earlier = append(earlier, before.run(g, own, len(trials)))
+		}
+	}
+	return g.JudgeLeaks(trials, earlier, true), trials
+}
+
+func keeps(perHit, mostHits float64) holding {
+	return func(hits, _, _ float64) float64 { return perHit * min(hits, mostHits) }
+}
+
+func leaks(perHit float64) holding { return keeps(perHit, math.Inf(1)) }
+
+func sum(a, b holding) holding {
+	return func(hits, seconds, rate float64) float64 { return a(hits, seconds, rate) + b(hits, seconds, rate) }
+}
+
+func TestLeaksAreToldFromCaches(t *testing.T) {
+	forAMinute := func(_, seconds, rate float64) float64 { return 20000 * rate * min(seconds, 60) }
+	recycled := func(hits, _, _ float64) float64 { return 12000 * math.Mod(hits, 13000) }
+	byTheClock := func(_, seconds, _ float64) float64 { return 100 * mebibyte * seconds / 3600 }
+	everSlower := func(hits, _, _ float64) float64 { return 300 * mebibyte * (1 - math.Exp(-hits/45000)) }
+	oneStep := func(hits, _, _ float64) float64 { return 8 * mebibyte * min(math.Floor(hits/30000), 1) }
+	for name, c := range map[string]struct {
+		kind          LeakKind
+		before, after holding
+		shares        bool
+		// perHit is 0 if nothing leaks.
+		perHit float64
+	}{
+		"nothing":                             {kind: HeapLeak, after: leaks(0)},
+		"25Mi an hour":                        {kind: MemoryLeak, after: leaks(146), perHit: 146},
+		"15Mi an hour in a heap":              {kind: HeapLeak, after: leaks(90), perHit: 90},
+		"a slow leak at the soak's rate":      {kind: HeapLeak, after: leaks(170), shares: true, perHit: 170},
+		"a leak that kills":                   {kind: MemoryLeak, after: leaks(13000), perHit: 13000},
+		"a leak that soon fills its heap":     {kind: HeapLeak, after: leaks(22000), perHit: 22000},
+		"a leak that follows the clock":       {kind: HeapLeak, after: byTheClock, perHit: 583},
+		"a cache that fills in 30 minutes":    {kind: HeapLeak, after: keeps(1400, 90000)},
+		"a cache with a time to live":         {kind: MemoryLeak, after: forAMinute},
+		"a cache that fills ever more slowly": {kind: MemoryLeak, after: everSlower},
+		"recycled workers":                    {kind: MemoryLeak, after: recycled},
+		"one step":                            {kind: MemoryLeak, after: oneStep},
+		"a leak of both":                      {kind: HeapLeak, before: leaks(550), after: leaks(550)},
+		"a file for each request":             {kind: DescriptorLeak, after: leaks(1), perHit: 1},
+		"a connection in 400 requests":        {kind: ConnectionLeak, after: leaks(0.0025), perHit: 0.0025},
+		"the same with a shared database":     {kind: ConnectionLeak, after: leaks(0.0025), shares: true, perHit: 0.0025},
+		"a pool that opens its connections":   {kind: ConnectionLeak, after: keeps(0.01, 2000)},
+		"a thread for every tenth request":    {kind: ThreadLeak, after: leaks(0.1), perHit: 0.1},
+		"a leak beside a cache of both":       {HeapLeak, keeps(1400, 3e4), sum(keeps(1400, 3e4), leaks(550)), false, 550},
+		"the same while that cache is young":  {HeapLeak, keeps(1400, 3e4), sum(keeps(1400, 3e4), leaks(550)), true, 550},
+	} {
+		for seed := range uint64(10) {
+			after := madeUp{kind: c.kind, holds: c.after, shares: c.shares}
+			if c.kind.IsMemory() {
+				after.noise = 0.03 * mebibyte
+			}
+			before := after
+			if before.holds = c.before; c.before == nil {
+				before.holds = leaks(0)
+			}
+			test, trials := testLeaks(before, after, seed)
+			leak, found := test.Leak()
+			if found != (c.perHit > 0) || (found && (leak.Kind != c.kind || math.Abs(leak.PerHit/c.perHit-1) > 0.3)) {
+				t.Errorf("%s, seed %d: after %d trials: %+v", name, seed, len(trials), test)
+				break
+			}
+			var load time.Duration
+			for _, done := range trials {
+				load += time.Duration(len(done.Observation.Seconds)) * time.Second
+				if c.shares && done.Step.Rate > 50 {
+					t.Errorf("%s: a shared dependency got %v a second", name, done.Step.Rate)
+				}
+			}
+			if load > 11*time.Minute || (name == "nothing" && len(trials) > 2) {
+				t.Errorf("%s: %d trials took %v", name, len(trials), load)
+			}
+		}
+	}
+}
+
+func TestAHeapWithoutReadingsIsNotFlat(t *testing.T) {
+	unread := madeUp{kind: HeapLeak, holds: leaks(3000), unread: true}
+	if test, _ := testLeaks(unread, unread, 1); test.Untested != "the heap of app could not be read" {
+		t.Errorf("got %+v", test)
+	}
+}
+
+func TestAShorterTrialDoesNotOverruleAnEarlierOne(t *testing.T) {
+	g := leakGoal()
+	flat := madeUp{kind: MemoryLeak, holds: leaks(0), shares: true}
+	leaking := flat
+	leaking.holds = leaks(2800)
+	_, all := testLeaks(flat, leaking, 1)
+	flat.random = rand.New(rand.NewPCG(1, 1))
+	short := Step{Purpose: LiveData, Settings: g.Before, Rate: 50, For: 80 * time.Second, Fresh: true}
+	if _, found := g.JudgeLeaks(append(all, flat.run(g, short, len(all)+1)), nil, true).Leak(); !found {
+		t.Error("the leak is gone")
+	}
+	growth := g.JudgeLeaks([]Trial{all[0], flat.run(g, short, 2)}, nil, true).Growth
+	if growth[len(growth)-1].Trend != Unclear {
+		t.Errorf("the suspicion of the soak is gone: %+v", growth)
+	}
+}
+
+func TestOnlyAPlaceWithHalfOfTheNewGrowthIsNamed(t *testing.T) {
+	for want, c := range map[string]struct{ before, after map[string]float64 }{
+		"allocated in log (a.js:9)": {
+			map[string]float64{"cache (a.js:3)": 1}, map[string]float64{"cache (a.js:4)": 0.7, "log (a.js:9)": 0.3},
+		},
+		"can't see the place": {
+			map[string]float64{"cache (a.js:3)": 1}, map[string]float64{"cache (a.js:4)": 0.7, "log (a.js:9)": 0.1},
+		},
+	} {
+		test, _ := testLeaks(madeUp{kind: HeapLeak, holds: leaks(700), places: c.before},
+			madeUp{kind: HeapLeak, holds: leaks(1000), places: c.after}, 1)
+		if leak, _ := test.Leak(); !strings.Contains(leak.Where(), want) {
+			t.Errorf("got %q, want %q", leak.Where(), want)
+		}
+	}
+}
+
+func TestWordsOfLeaks(t *testing.T) {
+	for want, l := range map[string]Leak{
+		"leaks 550 bytes with each request (94.4Mi an hour), and would fill its heap in 3 h": {
+			Kind: HeapLeak, PerHit: 550, PerHour: 99e6, RunsOut: HeapLeak, TimeToLimit: 3 * time.Hour,
+		},
+		"leaks a connection in every 400 requests (450 an hour)": {Kind: ConnectionLeak, PerHit: 0.0025, PerHour: 450},
+		"leaks 1 thread with each request (180000 an hour), and would reach its memory limit in 2 min": {
+			Kind: ThreadLeak, PerHit: 1, PerHour: 180000, RunsOut: MemoryLeak, TimeToLimit: 2 * time.Minute,
+		},
+	} {
+		if got := l.Clause(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -1,0 +1,217 @@
+package trial
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
+)
+
+// This file turns trials into amounts over the hits that a Pod has answered, and finds the slope of those amounts.
+
+// podRun is a soak, or consecutive trials of a leak test on the same Pods at one rate.
+type podRun []Trial
+
+// afterPause is the start of a trial whose readings do not count, because they may be from the pause before the load.
+const afterPause = 3 * time.Second
+
+// podRunsOf returns the soaks and the runs of the leak test among the trials, in their order.
+func podRunsOf(trials []Trial) (all []podRun) {
+	for _, t := range trials {
+		n := len(all)
+		switch isTest := t.Step.Purpose == LiveData; {
+		case t.Step.DumpsGoroutines, len(t.Observation.Seconds) == 0:
+		case isTest && n > 0 && all[n-1].isLeakTest() && !t.Observation.Fresh && all[n-1][0].Step.Rate == t.Step.Rate:
+			all[n-1] = append(all[n-1], t)
+		case isTest, (t.Step.Soak() || t.Step.looksForLeaks()) && t.Verdict.Judgement != Inconclusive:
+			all = append(all, podRun{t})
+		}
+	}
+	return all
+}
+
+func (r podRun) isLeakTest() bool { return r[0].Step.Purpose == LiveData }
+
+func (r podRun) last() Trial { return r[len(r)-1] }
+
+// isFinal reports whether the kill has ended a container, and not only one of its processes.
+func (k Kill) isFinal() bool { return endsContainer(k.Kind) }
+
+// wasKilled reports whether a container has ended during the run.
+func (r podRun) wasKilled() bool {
+	return slices.ContainsFunc(r, func(t Trial) bool { return slices.ContainsFunc(t.Observation.Kills, Kill.isFinal) })
+}
+
+// each calls visit for every second of the container's first replica until a kill, with the hits that this replica
+// had answered by then. It returns those hits at the end, and how long they took.
+func (r podRun) each(container string, visit func(hits float64, c ContainerSecond)) (hits float64, took time.Duration) {
+	for _, t := range r {
+		o := t.Observation
+		isIt := func(c ContainerUse) bool { return c.Container == container }
+		at := slices.IndexFunc(o.Containers, isIt)
+		replicas := len(slices.DeleteFunc(slices.Clone(o.Containers), func(c ContainerUse) bool { return !isIt(c) }))
+		kill, isKilled := lists.Find(o.Kills, Kill.isFinal)
+		for _, s := range o.Seconds {
+			if at < 0 || (isKilled && s.At >= kill.At) {
+				break
+			}
+			if o.Load == nil { // another load tool does not report its hits
+				s.Throughput = cmp.Or(s.Throughput, s.Offered, t.Step.Rate)
+			}
+			hits += s.Throughput / float64(replicas)
+			took += time.Second
+			if at < len(s.Containers) && s.At > afterPause {
+				visit(hits, s.Containers[at])
+			}
+		}
+		if isKilled {
+			break
+		}
+	}
+	return hits, took
+}
+
+// series is one amount of one container through a podRun. The course runs over hits instead of hours.
+type series struct {
+	course
+	hits float64
+	took time.Duration
+	// limit is 0 if it is not known. ranOut is true if a container was killed, or if the amount has neared its limit.
+	limit  float64
+	ranOut bool
+	// language is as in Inventory, and source as in ContainerUse.
+	language, source string
+}
+
+// nearlyFull is the share of a heap or of the descriptors from which a service no longer behaves as usual.
+const nearlyFull = 0.85
+
+// seriesOf returns the amounts of this kind, up to the point at which they have run out.
+func (r podRun) seriesOf(container string, kind LeakKind) (s series) {
+	o := r[0].Observation
+	use, _ := lists.Find(o.Containers, func(c ContainerUse) bool { return c.Container == container })
+	s.source = use.Source
+	if kind.IsMemory() {
+		s.limit = float64(use.MemoryLimit)
+	}
+	if heap := o.heapOf(container); kind == HeapLeak && (use.MemoryLimit > 0 || heap.Share == 0) {
+		ceiling := cmp.Or(float64(heap.Ceiling(use.MemoryLimit)), s.limit)
+		s.limit = min(ceiling, cmp.Or(s.limit, ceiling))
+	}
+	s.hits, s.took = r.each(container, func(hits float64, c ContainerSecond) {
+		if c.Inventory != nil {
+			s.language = cmp.Or(c.Inventory.Language, s.language)
+		}
+		if c.Inventory != nil && kind == DescriptorLeak {
+			s.limit = c.Inventory.DescriptorLimit
+		}
+		if amount := c.Amount(kind); amount != nil && !s.ranOut {
+			s.at = append(s.at, hits)
+			s.values = append(s.values, *amount)
+			isBounded := s.limit > 0 && (kind == HeapLeak || kind == DescriptorLeak)
+			s.ranOut = isBounded && *amount > nearlyFull*s.limit && s.values[0] < s.limit/2
+		}
+	})
+	s.ranOut = s.ranOut || r.wasKilled()
+	return s
+}
+
+// Amount returns how much of this kind the container held in that second, or nil if that was not read.
+func (c ContainerSecond) Amount(kind LeakKind) *float64 {
+	switch {
+	case kind == HeapLeak:
+		return units.Float(c.LiveData)
+	case kind.IsMemory():
+		return units.Float(cmp.Or(c.Anonymous, c.Memory)) // the kernel can drop the pages of files
+	case c.Inventory == nil:
+		return nil
+	}
+	return new(c.Inventory.Counts[kind])
+}
+
+// slope is the growth of a course for each hit, at the end of that course.
+type slope struct {
+	perHit, noise float64
+	steady        bool
+}
+
+// leastReadings give a slope.
+const leastReadings = 4
+
+// slopeAtEnd returns the slope of the later half of the course, or of its last quarter if the growth has stopped. A
+// rise by less than leastRise is noise. It returns false if there are too few readings.
+func (c course) slopeAtEnd(leastRise float64) (_ slope, known bool) {
+	readings := c
+	c = c.lowestOfBlocks()
+	n := len(c.at)
+	if n <= leastReadings || c.at[n-1] == c.at[n-leastReadings] {
+		return slope{}, false
+	}
+	middle, _ := slices.BinarySearch(c.at, c.at[n-1]/2)
+	middle = max(min(middle, n-leastReadings), 1)
+	quarter := (middle + n) / 2
+	whole := c.slopeOf(middle, n, leastRise)
+	first := c.slopeOf(middle, quarter+1, leastRise)
+	last := c.slopeOf(quarter, n, leastRise)
+	if n-quarter >= leastReadings && last.perHit+last.noise < whole.perHit/2 {
+		return last, true
+	}
+	// A cache slows down as it fills, and the memory of a worker that is recycled has been as high before.
+	keepsPace := last.perHit+last.noise >= 0.7*(first.perHit-first.noise) &&
+		first.perHit+whole.noise >= whole.perHit/2 && !readings.hasJustStopped(first, leastRise)
+	whole.steady = whole.perHit > 1.5*whole.noise && keepsPace && c.values[n-1] > slices.Max(c.values[:middle])
+	return whole, true
+}
+
+// hasJustStopped reports whether the last twelfth of the course has surely grown at less than half the slope s of
+// a quarter. Within a twelfth, the same band of readings is three times as much noise.
+func (c course) hasJustStopped(s slope, leastRise float64) bool {
+	n := len(c.at)
+	from, _ := slices.BinarySearch(c.at, c.at[n-1]*11/12)
+	if n-from < leastReadings {
+		return false
+	}
+	end := course{c.at[from:], c.values[from:]}.lowestOfBlocks()
+	last := end.slopeOf(0, len(end.at), leastRise)
+	return last.perHit+max(last.noise, 3*s.noise) < (s.perHit-s.noise)/2
+}
+
+// slopeOf returns the slope of the readings from one index up to another. Its noise is the height of the band that
+// holds these readings around the line, divided by their hits.
+func (c course) slopeOf(from, to int, leastRise float64) slope {
+	at, values := c.at[from:to], c.values[from:to]
+	s := slope{perHit: theilSen(at, values)}
+	var offsets []float64
+	for i := range at {
+		offsets = append(offsets, values[i]-s.perHit*at[i])
+	}
+	s.noise = max(slices.Max(offsets)-slices.Min(offsets), leastRise) / max(at[len(at)-1]-at[0], 1)
+	return s
+}
+
+// lowestOfBlocks returns the lowest reading of each of at most 24 blocks, because garbage comes and goes.
+func (c course) lowestOfBlocks() (floor course) {
+	blocks := min(len(c.at), 24)
+	for b := range blocks {
+		from, to := b*len(c.at)/blocks, (b+1)*len(c.at)/blocks
+		lowest := from + slices.Index(c.values[from:to], slices.Min(c.values[from:to]))
+		floor.at = append(floor.at, c.at[lowest])
+		floor.values = append(floor.values, c.values[lowest])
+	}
+	return floor
+}
+
+// Readings returns the hits and the amounts that show the growth l in these trials. For the trials of the version
+// before, it returns those with the same numbers.
+func (l Leak) Readings(trials []Trial) (hits, amounts []float64) {
+	run := slices.DeleteFunc(slices.Clone(trials), func(t Trial) bool {
+		return !slices.Contains(l.Trials, t.Number) || t.Step.DumpsGoroutines
+	})
+	if len(run) == 0 {
+		return nil, nil
+	}
+	s := podRun(run).seriesOf(l.Container, l.Kind)
+	return s.at, s.values
+}
