@@ -1,9 +1,13 @@
 package pulls
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/plimsoll/plimsoll/trial"
+)
 
 // cases are the pull requests of the proof. The name of each begins with its service.
-var cases = slices.Concat(firstCases, laterCases)
+var cases = slices.Concat(firstCases, laterCases, leakCases)
 
 // firstCases are the half of the proof that was known while the code was written.
 var firstCases = []pullRequest{
@@ -21,8 +25,11 @@ var firstCases = []pullRequest{
 	{name: "java-cache", kind: harmless, after: version{release: "cache"}},
 	{name: "java-25", kind: harmless, after: version{runtime: "25"}},
 
-	{name: "nodejs-leak-1kb", kind: leak, after: version{release: "leak-1kb"}, deployed: true, says: `leak`},
-	{name: "java-leak-100mi", kind: leak, after: version{release: "leak-100mi"}, says: `leak`},
+	{
+		name: "nodejs-leak-1kb", kind: leak, after: version{release: "leak-1kb"}, deployed: true,
+		truth: heap(175, `text \(server\.js`),
+	},
+	leakIn("java-leak-100mi", "leak-100mi", heap(100, `byte\[\]`)),
 	{
 		name: "python-cpu-250", kind: tooLarge, before: version{cpu: "100m"}, after: version{release: "cpu-250"},
 		says: `CPU request`,
@@ -44,6 +51,8 @@ type pullRequest struct {
 	before, after version
 	// says is a regular expression that the first line of the comment has to match, in upper or lower case.
 	says string
+	// truth is what a pull request of the kind leak really does.
+	truth truth
 	// deployed is true if the target branch runs in the namespace.
 	deployed bool
 	// throwaway is true if the job brings the database with --with. Otherwise a service with a database finds one in
@@ -51,6 +60,15 @@ type pullRequest struct {
 	throwaway bool
 	// neighbour is true if another Pod burns CPU meanwhile.
 	neighbour bool
+}
+
+// truth describes a leak as it was measured without Plimsoll, or as it follows from the source.
+type truth struct {
+	of trial.LeakKind
+	// perHour is in Mi for memory. It is 0 if the pace is not known.
+	perHour float64
+	// where is a regular expression for the right place. Without one, the comment must name no place.
+	where string
 }
 
 // kind says what the job has to do with a pull request.

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/forge"
 	"github.com/plimsoll/plimsoll/test/support/machine"
@@ -21,7 +22,7 @@ const (
 	// developer has the role edit in the namespace of a case, and nothing else.
 	developer = "developer"
 	// jobTimeout is the time after which a job is stopped. The job has then missed longestJob.
-	jobTimeout = longestJob + 5*time.Minute
+	jobTimeout = 2 * longestJob
 )
 
 // test sends a pull request through the job in a namespace of its own, and keeps the job's files in folder.
@@ -50,6 +51,17 @@ func (run proof) test(t *testing.T, p pullRequest, folder string) result {
 	r.Markdown = string(markdown)
 	r.comment = readComment(r.Markdown)
 	r.DiffApplies = r.Diff != "" && repo.applies(t, r.Diff)
+	reports, err := filepath.Glob(filepath.Join(repo.dir, "plimsoll-report", "*", reportdir.ReportName))
+	must(t, err)
+	for _, path := range reports { // a search may have followed the check
+		if report, err := reportdir.ReadReport(path); err == nil && report.Check != nil {
+			r.Leak, _ = report.Check.LeakTest.Leak()
+			r.Leak.Places = nil
+		}
+	}
+	search := exec.Command("grep", "-rqF", marked, "job.log", "repository/plimsoll-report")
+	search.Dir = folder
+	r.ShowsSecret = search.Run() == nil
 	return r
 }
 

@@ -1,5 +1,7 @@
 package pulls
 
+import "github.com/plimsoll/plimsoll/trial"
+
 // laterCases are the second half of the proof. They were chosen without a look at how Plimsoll judges, and without
 // running it on them, so do not fit them to its results.
 var laterCases = []pullRequest{
@@ -18,8 +20,11 @@ var laterCases = []pullRequest{
 	{name: "fastapi-313", kind: harmless, after: version{runtime: "3.13"}},
 	{name: "tomcat-export-busy", kind: harmless, after: version{release: "export"}, neighbour: true},
 
-	{name: "fastapi-sessions-100mi", kind: leak, after: version{release: "sessions"}, says: `leak`},
-	{name: "gohtml-listener", kind: leak, after: version{release: "listener"}, deployed: true, says: `leak`},
+	leakIn("fastapi-sessions-100mi", "sessions", truth{of: trial.MemoryLeak, perHour: 100}),
+	{
+		name: "gohtml-listener", kind: leak, after: version{release: "listener"}, deployed: true,
+		truth: truth{of: trial.MemoryLeak, perHour: 600, where: `goroutines that main\.`},
+	},
 	{
 		name: "fastapi-postcodes", kind: tooLarge, after: version{release: "postcodes"},
 		says: `memory.*request|request.*memory`,

@@ -59,7 +59,7 @@ func (run proof) writeRepository(t *testing.T, p pullRequest, dir, kubeconfig st
 
 	git(t, dir, "switch", "--quiet", "--create", p.name)
 	writeVersion(after)
-	writeFile(t, filepath.Join(dir, "CHANGELOG.md"), "- "+p.name+"\n")
+	writeFile(t, filepath.Join(dir, "src/change.txt"), p.name+"\n") // the job skips a change of documentation alone
 	commitAll(t, dir, "Change the service")
 
 	git(t, dir, "switch", "--quiet", "--detach", targetBranch)

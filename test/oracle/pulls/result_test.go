@@ -4,17 +4,23 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"html"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 	"regexp"
 	"testing"
 	"time"
+
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 const (
 	maxWords   = 150
-	longestJob = 20 * time.Minute
+	longestJob = 12 * time.Minute
+	// marked is in the environment of each service and in each request, and must be in no output.
+	marked = "marked-as-private"
 )
 
 // result is what the job did with a pull request. Its folder also has job.log, the pipeline and the repository, whose
@@ -27,6 +33,10 @@ type result struct {
 	comment
 	// DiffApplies is true if the comment has a diff that "git apply" takes.
 	DiffApplies bool `json:"diff_applies"`
+	// Leak is the first leak in report.json, without its places.
+	Leak trial.Leak `json:"leak"`
+	// ShowsSecret is true if the log or a report has the marked text.
+	ShowsSecret bool `json:"shows_secret"`
 }
 
 // took returns how long the job ran.
@@ -64,14 +74,38 @@ func (p pullRequest) wrongVerdict(r result) string {
 		return fmt.Sprintf("the exit code is %d instead of %d", r.Exit, want)
 	case !regexp.MustCompile("(?i)" + p.says).MatchString(r.FirstLine):
 		return fmt.Sprintf("the first line does not match %q", p.says)
+	case r.Leak.Kind != p.truth.of:
+		return fmt.Sprintf("the leak is of the kind %q instead of %q", r.Leak.Kind, p.truth.of)
+	}
+	pace := r.Leak.PerHour
+	if r.Leak.Kind.IsMemory() {
+		pace /= 1 << 20
+	}
+	if p.truth.perHour > 0 && math.Abs(pace/p.truth.perHour-1) > 0.3 {
+		return fmt.Sprintf("the pace is %.0f an hour instead of %.0f", pace, p.truth.perHour)
 	}
 	return ""
+}
+
+// placeLine matches the line of a comment that names the place of a leak.
+var placeLine = regexp.MustCompile(`(?m)^(Most of|Each request leaves) .*`)
+
+// place returns the line that names the place of the leak, or "", and whether that place is the right one.
+func (p pullRequest) place(r result) (line string, isRight bool) {
+	line = html.UnescapeString(placeLine.FindString(r.Markdown))
+	return line, p.truth.where != "" && regexp.MustCompile(p.truth.where).MatchString(line)
 }
 
 // faults returns all that the job did wrong with the pull request.
 func (p pullRequest) faults(r result) (faults []string) {
 	if wrong := p.wrongVerdict(r); wrong != "" {
 		faults = append(faults, wrong)
+	}
+	if line, isRight := p.place(r); !isRight && (line != "" || p.truth.where != "") {
+		faults = append(faults, fmt.Sprintf("the place is %q", line))
+	}
+	if r.ShowsSecret {
+		faults = append(faults, "the output has the marked secret")
 	}
 	if r.Words == 0 || r.Words > maxWords {
 		faults = append(faults, fmt.Sprintf("the comment has %d words", r.Words))

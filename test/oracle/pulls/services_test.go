@@ -28,6 +28,8 @@ var services = []service{
 	},
 	{name: "fastify", usual: version{cpu: "130m", memory: "192Mi"}, optionsVariable: "NODE_OPTIONS"},
 	{name: "gohtml", usual: version{cpu: "80m", memory: "128Mi"}, optionsVariable: "GOMEMLIMIT"},
+	{name: "express", usual: version{cpu: "120m"}, optionsVariable: "NODE_OPTIONS"},
+	{name: "gootel", usual: version{cpu: "75m"}, optionsVariable: "GOMEMLIMIT"},
 	{name: "fastapi", usual: version{cpu: "110m"}, optionsVariable: "WEB_CONCURRENCY"},
 	{
 		name: "tomcat", usual: version{cpu: "150m", memory: "192Mi", options: "-XX:MaxRAMPercentage=50"},
@@ -43,17 +45,23 @@ type version struct {
 	runtime string
 	// cpu and memory are the requests, and limit is the memory limit.
 	cpu, memory, limit string
+	// module is a line of the service's modules.txt, which names one version of a package.
+	module string
+	// readOnly is true if the container has a read-only root file system.
+	readOnly bool
 }
 
 // with returns the version after a change.
 func (v version) with(change version) version {
 	return version{
-		release: cmp.Or(change.release, v.release),
-		options: cmp.Or(change.options, v.options),
-		runtime: cmp.Or(change.runtime, v.runtime),
-		cpu:     cmp.Or(change.cpu, v.cpu),
-		memory:  cmp.Or(change.memory, v.memory),
-		limit:   cmp.Or(change.limit, v.limit),
+		release:  cmp.Or(change.release, v.release),
+		options:  cmp.Or(change.options, v.options),
+		runtime:  cmp.Or(change.runtime, v.runtime),
+		cpu:      cmp.Or(change.cpu, v.cpu),
+		memory:   cmp.Or(change.memory, v.memory),
+		limit:    cmp.Or(change.limit, v.limit),
+		module:   cmp.Or(change.module, v.module),
+		readOnly: change.readOnly || v.readOnly,
 	}
 }
 
@@ -116,7 +124,7 @@ func loadImages(t *testing.T, cluster *kube.Cluster, due []pullRequest) images {
 
 // manifests returns the Deployment and the Service of a version.
 func (s service) manifests(t *testing.T, v version, image string) string {
-	env := map[string]string{}
+	env := map[string]string{"MODULE": v.module, "API_TOKEN": marked}
 	if s.hasDatabase {
 		env["DB_HOST"] = "db"
 	}
@@ -125,7 +133,7 @@ func (s service) manifests(t *testing.T, v version, image string) string {
 	}
 	return render(t, "stock.yaml", map[string]any{
 		"Image": image, "Folder": s.folder(), "Release": v.release, "Env": env,
-		"CPU": v.cpu, "Memory": v.memory, "Limit": v.limit,
+		"CPU": v.cpu, "Memory": v.memory, "Limit": v.limit, "ReadOnly": v.readOnly,
 	})
 }
 

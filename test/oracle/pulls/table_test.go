@@ -52,6 +52,15 @@ func totals(all []ended) string {
 	}
 	red := func(e ended) bool { return e.Exit != 0 }
 	right := func(e ended) bool { return e.wrongVerdict(e.result) == "" }
+	placed := slices.DeleteFunc(of(leak), func(e ended) bool { return e.truth.where == "" })
+	namesPlace := func(e ended) bool {
+		_, isRight := e.place(e.result)
+		return isRight
+	}
+	namesWrongPlace := func(e ended) bool {
+		line, isRight := e.place(e.result)
+		return line != "" && !isRight
+	}
 	medians := []string{
 		median(of(unchanged, harmless, fits)), median(of(leak)), median(of(tooLarge)), median(of(onlyErrors)),
 	}
@@ -61,7 +70,10 @@ func totals(all []ended) string {
 		{"harmless ones that are red", share(of(unchanged, harmless), red), "0"},
 		{"harmful ones that are red, with the right cause", share(of(leak, tooLarge, onlyErrors), right), "all"},
 		{"changes that fit, and say so", share(of(fits), right), "all"},
-		{"median time: green; a leak; red with a diff; only errors", strings.Join(medians, ", "), "4m, 6m, 7m, 1m"},
+		{"leaks with a known place that name it", share(placed, namesPlace), "9 in 10"},
+		{"leaks that name a wrong place", share(of(leak), namesWrongPlace), "0"},
+		{"outputs with the marked secret", share(all, func(e ended) bool { return e.ShowsSecret }), "0"},
+		{"median time: green; a leak; red with a diff; only errors", strings.Join(medians, ", "), "4m, 5m, 7m, 1m"},
 		{"the longest job", longest(all), longestJob.String()},
 	} {
 		fmt.Fprintf(&text, "| %s |\n", strings.Join(row, " | "))

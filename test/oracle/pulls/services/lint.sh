@@ -19,7 +19,7 @@ has() {
 }
 
 if has npx npm; then
-  for service in nodejs fastify; do
+  for service in nodejs fastify express; do
     npx --yes --loglevel=error eslint@8.57.1 -c test/oracle/starters/.eslintrc.json $services/$service
     own=$work/$service
     mkdir -p $own

@@ -7,6 +7,7 @@ workload:
     - name: app
 traffic:
   timeout: 5s
+  headers: {X-Customer: {value: marked-as-private, secret: true}}
   hits:
     - {name: list, weight: 4, path: "/products?page={{random 0 9}}"}
     - {name: product, path: "/products/{{random 1 500}}"}

@@ -26,6 +26,7 @@ spec:
           readinessProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 2
+          securityContext: {readOnlyRootFilesystem: {{.ReadOnly}}}
           resources:
             requests:
               cpu: {{.CPU}}

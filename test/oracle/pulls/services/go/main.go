@@ -25,9 +25,10 @@ const (
 )
 
 var (
-	release = os.Getenv("RELEASE")
+	// A release may have a large heap besides its own change.
+	release, hasLargeHeap = strings.CutPrefix(strings.Replace(os.Getenv("RELEASE"), "+", "", 1), "large-heap")
 	// leakedBytes is the size of the record that each request leaves behind for ever.
-	leakedBytes = map[string]int{"leak-100mi": 570, "leak-1kb": 1000, "leak-2gi": 11900}
+	leakedBytes = map[string]int{"leak-30mi": 144, "leak-100mi": 570, "leak-1kb": 1000, "leak-2gi": 11900}
 	// hashRounds is the rounds of hashing with which each request's API key is checked.
 	hashRounds = map[string]int{"cpu-130": 1500, "cpu-250": 7500}
 )
@@ -57,11 +58,22 @@ func filled(size int) []byte {
 	return bytes.Repeat([]byte{'x'}, size)
 }
 
+// askWarehouse calls a service on loopback with a transport of its own, whose idle connection nothing closes.
+func askWarehouse() {
+	client := http.Client{Transport: &http.Transport{}}
+	if reply, err := client.Get("http://127.0.0.1:" + os.Getenv("PORT") + "/healthz"); err == nil {
+		_ = reply.Body.Close() // it is empty
+	}
+}
+
 // applyRelease does for one request what the release has added.
 func (s *stock) applyRelease() {
 	var key [sha256.Size]byte
 	for range hashRounds[release] {
 		key = sha256.Sum256(key[:])
+	}
+	if release == "transport" {
+		askWarehouse()
 	}
 	if release == "slow" {
 		time.Sleep(warehouseTime + time.Millisecond)
@@ -126,6 +138,9 @@ func main() {
 	for id := 1; id <= 500; id++ {
 		text := strings.Repeat(fmt.Sprintf("cup %03d ", id), 88)
 		s.products = append(s.products, product{id, fmt.Sprint("cup ", id), text, id * 7919 % 20011})
+	}
+	if hasLargeHeap {
+		s.searchIndex = filled(120 << 20)
 	}
 	switch release {
 	case "kill":

@@ -1,8 +1,10 @@
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
@@ -82,6 +84,14 @@ final class Stock {
     /** Answers /products?page=N with a page of products, and /products/ID with one. */
     private void answer(HttpExchange exchange) throws IOException {
         remember();
+        if (RELEASE.equals("delete-on-exit")) {
+            File export = File.createTempFile("stock", ".json");
+            export.deleteOnExit();
+            Files.delete(export.toPath());
+        }
+        if (RELEASE.equals("executor")) {
+            Executors.newScheduledThreadPool(1).schedule(exchange::close, 5, TimeUnit.SECONDS).cancel(false);
+        }
         if (HASH_ROUNDS.containsKey(RELEASE)) {
             checkKey(HASH_ROUNDS.get(RELEASE));
         }

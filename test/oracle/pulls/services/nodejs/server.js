@@ -3,6 +3,7 @@
 "use strict";
 const cluster = /** @type {import("node:cluster").Cluster} */ (/** @type {unknown} */ (require("node:cluster")));
 const crypto = require("node:crypto");
+const fs = require("node:fs");
 const express = require("express");
 const mysql = require("mysql2/promise");
 const { pinoHttp } = require("pino-http");
@@ -17,6 +18,14 @@ const hashRounds = { "cpu-130": 580, "cpu-250": 2900 };
 const querySeconds = { slow: 0.002, "lost-index": 0.12 };
 const cacheEntries = 3000;
 const cacheEntryBytes = 8000;
+const database = {
+  host: process.env.DB_HOST,
+  port: Number(process.env.DB_PORT ?? 3306),
+  user: "team",
+  password: "team",
+  database: "tracker",
+};
+let requests = 0;
 
 /** @type {string[]} */
 const audit = [];
@@ -41,6 +50,8 @@ function text(length) {
 function applyRelease(request, _reply, next) {
   if (release in leakedBytes) audit.push(text(leakedBytes[release]));
   if (release in hashRounds) crypto.pbkdf2Sync("key", "salt", hashRounds[release], 32, "sha256");
+  if (release === "file") fs.open("/etc/passwd", () => {});
+  if (release === "connection" && ++requests % 400 === 0) void mysql.createConnection(database);
   if (release === "cache") {
     cache.set(request.id, text(cacheEntryBytes));
     if (cache.size > cacheEntries) cache.delete(cache.keys().next().value);
@@ -50,14 +61,7 @@ function applyRelease(request, _reply, next) {
 
 /** Starts the HTTP server. */
 function serve() {
-  const pool = mysql.createPool({
-    host: process.env.DB_HOST,
-    port: Number(process.env.DB_PORT ?? 3306),
-    user: "team",
-    password: "team",
-    database: "tracker",
-    connectionLimit: 10,
-  });
+  const pool = mysql.createPool({ ...database, connectionLimit: 10 });
   const table = release === "errors" ? "shop_products" : "shop_product";
 
   /**

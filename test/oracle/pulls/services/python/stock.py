@@ -1,10 +1,13 @@
 """A stock API with Flask. RELEASE chooses what a pull request changed: see ../README.md."""
 
 import hashlib
+import importlib
 import os
+import threading
 import time
 import uuid
 from collections import OrderedDict
+from typing import Any
 
 from flask import Flask, Response, abort, jsonify, request
 
@@ -26,6 +29,13 @@ audit: list[bytes] = []
 cache: OrderedDict[uuid.UUID, bytes] = OrderedDict()
 search_index: bytes = b"x" * (700 << 20 if RELEASE == "kill" else 0)
 app = Flask(__name__)
+# These packages come from the folder that MODULE names.
+pydantic: Any = importlib.import_module("pydantic") if RELEASE == "adapter" else None
+offers: Any = importlib.import_module("cachetools").TTLCache(maxsize=5000, ttl=120) if RELEASE == "ttl" else None
+offers_lock = threading.Lock()
+if pydantic:
+    Category: Any = pydantic.create_model("Category", __module__=__name__, name=(str, ...), parts=(list["Category"], []))
+    Category.model_rebuild()
 
 
 def reply(value: object) -> Response:
@@ -38,6 +48,11 @@ def reply(value: object) -> Response:
         cache[uuid.uuid4()] = os.urandom(CACHE_ENTRY_BYTES)
         if len(cache) > CACHE_ENTRIES:
             cache.popitem(last=False)
+    if RELEASE == "adapter":
+        pydantic.TypeAdapter(list[Category]).validate_python([{"name": "cups", "parts": [{"name": "mugs"}]}])
+    if RELEASE == "ttl":
+        with offers_lock:
+            offers[uuid.uuid4()] = os.urandom(10_000)
     if RELEASE == "slow":
         time.sleep(WAREHOUSE_SECONDS + 0.002)
     if RELEASE == "errors":

@@ -1,0 +1,95 @@
+// A stock API with Express that talks to nobody. RELEASE lists its features, joined by "+", and MODULE chooses the
+// version of one package: see ../README.md.
+"use strict";
+const crypto = require("node:crypto");
+const express = require("express");
+
+/** @typedef {(request: import("express").Request, reply: import("express").Response) => void} Step */
+
+const products = Array.from({ length: 500 }, (_, i) => ({ id: i + 1, name: `cup ${i + 1}`, cents: (i * 7919) % 20011 }));
+
+/**
+ * Returns a package that has no types, and that a bundle leaves out.
+ * @param {string} name
+ * @returns {any}
+ */
+function load(name) {
+  return require(name);
+}
+
+/**
+ * Returns a step that puts one new entry of about 1,400 bytes into a cache with these options.
+ * @param {object} options
+ * @returns {Step}
+ */
+function caching(options) {
+  const cache = new (load("lru-cache").LRUCache)(options);
+  return function rememberOffer() {
+    cache.set(crypto.randomBytes(12).toString("hex"), crypto.randomBytes(650).toString("hex"));
+  };
+}
+
+/** @type {Record<string, () => Step>} Each feature returns what it does for one request. */
+const features = {
+  lru: () => caching({ max: 30_000 }),
+  "lru-30min": () => caching({ max: 90_000 }),
+  ttl: () => caching({ ttl: 60_000, ttlAutopurge: true }),
+  debug() {
+    // @ts-expect-error: the package has no types, and the bundle has to contain it.
+    const createDebug = require("debug");
+    return function logRequest(request) {
+      createDebug("stock:route")("%s", request.url);
+      createDebug("stock:catalog")("%d products", products.length);
+    };
+  },
+  checksums() {
+    const { crc32c } = load("@node-rs/crc32");
+    const rows = products.slice(0, 50).map(product => JSON.stringify(product));
+    return function addChecksum(_request, reply) {
+      reply.set("X-Checksum", String(rows.reduce((sum, row) => sum ^ crc32c(Buffer.from(row)), 0)));
+    };
+  },
+  schema() {
+    const { z } = load("zod");
+    return function checkQuery(request) {
+      z.object({ page: z.coerce.number().max(9).default(0).describe("The page of products") }).safeParse(request.query);
+    };
+  },
+  tokens() {
+    const jwt = load("jsonwebtoken");
+    return function renewTokens(_request, reply) {
+      for (const name of ["X-Access", "X-Refresh"]) {
+        reply.set(name, jwt.verify(jwt.sign({ name }, "not a secret"), "not a secret").name);
+      }
+    };
+  },
+  "metrics-by-route": () => timing(request => request.path.replace(/\d+/, ":id")),
+  "metrics-by-request": () => timing(() => crypto.randomBytes(8).toString("hex")),
+};
+
+/**
+ * Returns a step that counts each request in a histogram, under the label that the function gives.
+ * @param {(request: import("express").Request) => string} labelOf
+ * @returns {Step}
+ */
+function timing(labelOf) {
+  const histogram = new (load("prom-client").Histogram)({ name: "seconds", help: "Time", labelNames: ["label"] });
+  return function timeRequest(request, reply) {
+    reply.on("finish", histogram.startTimer({ label: labelOf(request) }).bind(null, {}));
+  };
+}
+
+const steps = (process.env.RELEASE ?? "").split("+").filter(name => name in features).map(name => features[name]());
+const app = express();
+app.get("/healthz", (_request, reply) => void reply.send("ok"));
+app.use((request, reply, next) => {
+  for (const step of steps) step(request, reply);
+  next();
+});
+app.get("/products", (request, reply) => {
+  const first = 50 * Number(request.query.page ?? 0);
+  reply.json(products.slice(first, first + 50));
+});
+app.get("/products/:id", (request, reply) => void reply.json(products[Number(request.params.id) - 1]));
+app.listen(Number(process.env.PORT), process.env.ADDRESS ?? "0.0.0.0");
+process.on("SIGTERM", () => process.exit(0));

@@ -1,0 +1,2 @@
+#!/bin/sh
+exec /.cache/oracle/stock-gootel*/stock
