@@ -130,7 +130,7 @@ func (g Goal) speedupAfter(soak podRun, all []watched) float64 {
 }
 
 // leakTrialAt returns the first trial of a run at this factor on the soak's rate, with the settings of the trial t.
-// It needs new Pods if their heaps are to be read. The JVM of a release also fills its heap, as it does sooner or later.
+// It needs new Pods if their heaps are to be read. The JVM of a release also fills its heap, as in production.
 func (g Goal) leakTrialAt(speedup float64, t Trial) Step {
 	step := Step{Purpose: LiveData, Settings: t.Step.Settings, Scenario: g.Tuning.Confirm, ToTheEnd: true}
 	step.Rate = g.soakRate()

@@ -43,7 +43,8 @@ func (m *madeUp) run(g Goal, step Step, number int) Trial {
 	o := Observation{Fresh: step.Fresh, Load: &Load{}, Isolated: new(!m.shares), Complete: true}
 	o.Containers = []ContainerUse{{Container: "app", MemoryLimit: 512 * scenarios.MiB, CPU: new(0.03)}}
 	if m.kind == HeapLeak {
-		o.Programs = []Program{{Container: "app", Heap: &Heap{NodeJS: true, Least: 256 * scenarios.MiB, Most: 256 * scenarios.MiB}}}
+		heap := Heap{NodeJS: true, Least: 256 * scenarios.MiB, Most: 256 * scenarios.MiB}
+		o.Programs = []Program{{Container: "app", Heap: &heap}}
 	}
 	if step.Fresh {
 		m.hits, m.seconds = 0, 0
@@ -60,7 +61,8 @@ func (m *madeUp) run(g Goal, step Step, number int) Trial {
 			c.Inventory = &Inventory{DescriptorLimit: 20000, Counts: map[LeakKind]float64{m.kind: math.Floor(10 + held)}}
 			c.Inventory.Places = map[LeakKind][]LeakPlace{}
 			for name, share := range m.places {
-				c.Inventory.Places[m.kind] = append(c.Inventory.Places[m.kind], LeakPlace{Name: name, Amount: share * held})
+				place := LeakPlace{Name: name, Amount: share * held}
+				c.Inventory.Places[m.kind] = append(c.Inventory.Places[m.kind], place)
 			}
 			if len(step.CollectedHeaps) > 0 && !m.unread {
 				c.LiveData = new(8*scenarios.MiB + scenarios.Bytes(held))
@@ -105,6 +107,7 @@ func TestLeaksAreToldFromCaches(t *testing.T) {
 	recycled := func(hits, _, _ float64) float64 { return 12000 * math.Mod(hits, 13000) }
 	byTheClock := func(_, seconds, _ float64) float64 { return 100 * mebibyte * seconds / 3600 }
 	everSlower := func(hits, _, _ float64) float64 { return 300 * mebibyte * (1 - math.Exp(-hits/45000)) }
+	besideCache := sum(keeps(1400, 3e4), leaks(550))
 	oneStep := func(hits, _, _ float64) float64 { return 8 * mebibyte * min(math.Floor(hits/30000), 1) }
 	for name, c := range map[string]struct {
 		kind          LeakKind
@@ -113,26 +116,26 @@ func TestLeaksAreToldFromCaches(t *testing.T) {
 		// perHit is 0 if nothing leaks.
 		perHit float64
 	}{
-		"nothing":                             {kind: HeapLeak, after: leaks(0)},
-		"25Mi an hour":                        {kind: MemoryLeak, after: leaks(146), perHit: 146},
-		"15Mi an hour in a heap":              {kind: HeapLeak, after: leaks(90), perHit: 90},
-		"a slow leak at the soak's rate":      {kind: HeapLeak, after: leaks(170), shares: true, perHit: 170},
-		"a leak that kills":                   {kind: MemoryLeak, after: leaks(13000), perHit: 13000},
-		"a leak that soon fills its heap":     {kind: HeapLeak, after: leaks(22000), perHit: 22000},
-		"a leak that follows the clock":       {kind: HeapLeak, after: byTheClock, perHit: 583},
-		"a cache that fills in 30 minutes":    {kind: HeapLeak, after: keeps(1400, 90000)},
-		"a cache with a time to live":         {kind: MemoryLeak, after: forAMinute},
-		"a cache that fills ever more slowly": {kind: MemoryLeak, after: everSlower},
-		"recycled workers":                    {kind: MemoryLeak, after: recycled},
-		"one step":                            {kind: MemoryLeak, after: oneStep},
-		"a leak of both":                      {kind: HeapLeak, before: leaks(550), after: leaks(550)},
-		"a file for each request":             {kind: DescriptorLeak, after: leaks(1), perHit: 1},
-		"a connection in 400 requests":        {kind: ConnectionLeak, after: leaks(0.0025), perHit: 0.0025},
-		"the same with a shared database":     {kind: ConnectionLeak, after: leaks(0.0025), shares: true, perHit: 0.0025},
-		"a pool that opens its connections":   {kind: ConnectionLeak, after: keeps(0.01, 2000)},
-		"a thread for every tenth request":    {kind: ThreadLeak, after: leaks(0.1), perHit: 0.1},
-		"a leak beside a cache of both":       {HeapLeak, keeps(1400, 3e4), sum(keeps(1400, 3e4), leaks(550)), false, 550},
-		"the same while that cache is young":  {HeapLeak, keeps(1400, 3e4), sum(keeps(1400, 3e4), leaks(550)), true, 550},
+		"nothing":                       {kind: HeapLeak, after: leaks(0)},
+		"25Mi an hour":                  {kind: MemoryLeak, after: leaks(146), perHit: 146},
+		"15Mi an hour in a heap":        {kind: HeapLeak, after: leaks(90), perHit: 90},
+		"a slow leak, not sped up":      {kind: HeapLeak, after: leaks(170), shares: true, perHit: 170},
+		"a leak that kills":             {kind: MemoryLeak, after: leaks(13000), perHit: 13000},
+		"a leak that fills its heap":    {kind: HeapLeak, after: leaks(22000), perHit: 22000},
+		"a leak that follows the clock": {kind: HeapLeak, after: byTheClock, perHit: 583},
+		"a cache of 30 minutes":         {kind: HeapLeak, after: keeps(1400, 90000)},
+		"a cache with a time to live":   {kind: MemoryLeak, after: forAMinute},
+		"a cache that slows down":       {kind: MemoryLeak, after: everSlower},
+		"recycled workers":              {kind: MemoryLeak, after: recycled},
+		"one step":                      {kind: MemoryLeak, after: oneStep},
+		"a leak of both":                {kind: HeapLeak, before: leaks(550), after: leaks(550)},
+		"a file for each request":       {kind: DescriptorLeak, after: leaks(1), perHit: 1},
+		"a connection in 400 requests":  {kind: ConnectionLeak, after: leaks(0.0025), perHit: 0.0025},
+		"the same in a shared database": {kind: ConnectionLeak, after: leaks(0.0025), shares: true, perHit: 0.0025},
+		"a pool that fills":             {kind: ConnectionLeak, after: keeps(0.01, 2000)},
+		"a thread in ten requests":      {kind: ThreadLeak, after: leaks(0.1), perHit: 0.1},
+		"a leak beside a cache of both": {HeapLeak, keeps(1400, 3e4), besideCache, false, 550},
+		"the same, before it is full":   {HeapLeak, keeps(1400, 3e4), besideCache, true, 550},
 	} {
 		for seed := range uint64(10) {
 			after := madeUp{kind: c.kind, holds: c.after, shares: c.shares}

@@ -40,7 +40,8 @@ type memoryTrend struct {
 	room float64
 }
 
-// judgeMemory says whether memory has settled in a trial; i is the index of a container. JudgeLeaks says whether it leaks.
+// judgeMemory says whether memory has settled in a trial; i is the index of a container.
+// JudgeLeaks says whether that memory leaks.
 //
 //   - Under a given limit, memory has settled unless it grows steadily, and would reach the limit within an hour.
 //     Nor has it while it seems to grow faster than a baseline allows.

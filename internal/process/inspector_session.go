@@ -69,7 +69,8 @@ func askForLiveData(closes, samples bool) (_ scenarios.Bytes, profile places.Nod
 	}
 	err = s.err
 	if samples { // a failure here costs only the place
-		s.call("", "Runtime.evaluate", fmt.Sprintf(`{"expression": %q, "includeCommandLineAPI": true}`, places.SampleNode))
+		start := fmt.Sprintf(`{"expression": %q, "includeCommandLineAPI": true}`, places.SampleNode)
+		s.call("", "Runtime.evaluate", start)
 		profile = s.call("", "HeapProfiler.getSamplingProfile", "{}").Profile
 	}
 	if closes {

@@ -39,7 +39,8 @@ func TestClassesOfAJVM(t *testing.T) {
 }
 
 const nodeProfile = `{"head": {"children": [{"callFrame": {"url": "node:_http_server"}, "selfSize": 1, "children": [
-  {"callFrame": {"functionName": "list", "url": "file:///app/src/server.js", "lineNumber": 30}, "selfSize": 20, "children": [
+  {"callFrame": {"functionName": "list", "url": "file:///app/src/server.js", "lineNumber": 30},
+   "selfSize": 20, "children": [
     {"callFrame": {"functionName": "secret", "url": "data:text/javascript,secret"}, "selfSize": 300},
     {"callFrame": {"functionName": "createDebug", "url": "/app/node_modules/a/node_modules/@b/debug/common.js"},
      "selfSize": 4000}]}]}]}}`

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs Express and lru-cache, each line of modules.txt in a folder of its own, and a bundle for each version of debug.
+# Installs Express and lru-cache, each line of modules.txt in a folder of its own, and a bundle for each debug.
 set -eu
 own=.cache/oracle/stock-express
 source=test/oracle/pulls/services/express

@@ -6,7 +6,7 @@ const express = require("express");
 
 /** @typedef {(request: import("express").Request, reply: import("express").Response) => void} Step */
 
-const products = Array.from({ length: 500 }, (_, i) => ({ id: i + 1, name: `cup ${i + 1}`, cents: (i * 7919) % 20011 }));
+const products = Array.from({ length: 500 }, (_, i) => ({ id: i + 1, name: `cup ${i + 1}`, cents: 199 + 7 * i }));
 
 /**
  * Returns a package that has no types, and that a bundle leaves out.

@@ -34,7 +34,9 @@ pydantic: Any = importlib.import_module("pydantic") if RELEASE == "adapter" else
 offers: Any = importlib.import_module("cachetools").TTLCache(maxsize=5000, ttl=120) if RELEASE == "ttl" else None
 offers_lock = threading.Lock()
 if pydantic:
-    Category: Any = pydantic.create_model("Category", __module__=__name__, name=(str, ...), parts=(list["Category"], []))
+    Category: Any = pydantic.create_model(
+        "Category", __module__=__name__, name=(str, ...), parts=(list["Category"], [])
+    )
     Category.model_rebuild()
 
 
