@@ -3,9 +3,11 @@ package process
 import (
 	"path/filepath"
 	"strconv"
+	"strings"
 	"syscall"
 	"testing"
 
+	"github.com/plimsoll/plimsoll/internal/process/places"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -93,4 +95,32 @@ for (let i = 0; i < 3; i++) cluster.fork().process.stdout.once("data", count)`, 
 			}
 		})
 	}
+}
+
+func TestPlacesInTheHeapOfNode(t *testing.T) {
+	script := write(t, "server.js", `const kept = [];
+function keepOrder() { kept.push(Array(1000).fill(0.5)); }
+function forgetOrder() { return Array(5000).fill(0.5); }
+process.on("SIGUSR2", () => { for (let i = 0; i < 1000; i++) { keepOrder(); forgetOrder(); } });
+console.log("ready"); setInterval(() => {}, 1000)`)
+	marked := optionsFor(runtimes.HeapChanges{Collected: app})
+	r := start(t, append(marked, runtimes.LeakTestVariable+"="+runtimes.ReadsHeaps), "node", script)
+	r.runtime(scenarios.GiB)
+	first := r.collect()
+	if err := signal("/proc/"+r.pid, syscall.SIGUSR2); err != nil || first == nil {
+		t.Fatal(err, first)
+	}
+	for range 50 { // until the signal has been handled
+		if live := r.collect(); live != nil && *live > *first+7*mib {
+			break
+		}
+	}
+	functions := places.Amounts{}
+	(*r.nodes.members.Load())[0].liveData(false, functions)
+	for place, bytes := range functions {
+		if strings.HasPrefix(place.Name, "keepOrder (server.js:2)") && bytes > 0.8*functions.Sum() {
+			return
+		}
+	}
+	t.Errorf("got %v", functions)
 }
