@@ -32,14 +32,16 @@ func isNamedLeak(r Run) bool {
 }
 
 // leakLine returns the sentence that names the place of a leak, or else says what the leak test could have seen. It
-// returns "" if the run has no such test.
+// returns "" if the check has no such test.
 func leakLine(r Run) string {
-	test := leakTestOf(r)
+	test := r.Check.LeakTest
 	leak, leaks := test.Leak()
 	switch {
+	case leaks && r.Check.Judgement == trial.Pass: // the check judges no change
+		return Clean("Container " + leak.String() + ". " + leak.Where())
 	case leaks:
 		return Clean(leak.Where())
-	case test == nil || (r.Check != nil && r.Check.Judgement != trial.Pass):
+	case test == nil || r.Check.Judgement != trial.Pass:
 		return ""
 	case test.Untested != "":
 		return "Leaks were not tested, because " + Clean(test.Untested) + "."

@@ -186,7 +186,9 @@ func caveats(r Run) (all []caveat) {
 	add(len(failedStalls(r)) > 0, "a memory limit does not survive a stall", "")
 	add(r.searches() && result.Outcome != trial.Derived, "they may be larger than needed", "")
 	if c := r.Check; c != nil {
-		add(c.LeakTest != nil && c.LeakTest.Untested != "", "leaks were not tested", "")
+		_, leaks := c.LeakTest.Leak()
+		add(leaks, "it leaks", "")
+		add(!leaks && c.LeakTest != nil && c.LeakTest.Untested != "", "leaks were not tested", "")
 		add(c.Unseen != "", "a regression could have gone unseen", "")
 		add(uncomparedWith(r) != "", "it was not compared with "+uncomparedWith(r), "")
 		add(len(changeOf(r).ChangedKeys) > 0, "its scenario file has changed", "")

@@ -197,7 +197,7 @@ func AddLeakTest(r *trial.Result, test *trial.LeakTest) {
 	r.LeakTest = test
 	isOpen := func(l trial.Leak) bool { return l.Trend != trial.Flat }
 	if leak, found := test.Leak(); found {
-		r.Why = leak.String() + ". No limit mends a leak" + nothingLowered
+		r.Why = "container " + leak.String() + ". No limit mends a leak" + nothingLowered
 	} else if test != nil && test.Untested == "" && !slices.ContainsFunc(test.Growth, isOpen) {
 		r.Why = fmt.Sprintf("%s in the soak, but the growth stopped within %d requests, as that of a cache does%s",
 			r.Leak, test.Hits, nothingLowered)
