@@ -26,18 +26,17 @@ With deploy/NAME (also sts, ds, rollout) it runs one short load test (a trial) o
 The trial takes about a minute, and longer at low rates. Give --path and --rate for realistic traffic.
 The copy uses the workload's real database (docs/safety.md).
 
-A new version gets the same requests as the version before, and fails only for what it changes (docs/releases.md).
+A new version gets the same traffic as the version before, and fails only for what it changes (docs/releases.md).
 With only a scenario file, it runs every scenario. --baseline, a saved run of an earlier check or tune, shows what got
 worse since. After a long trial at a constant rate (a soak), it warns if memory or response times kept growing.
 
-Exit codes: 0 passed · 1 an SLO was missed, a limit was used up, a container was killed, memory leaks, or a
-measurement is clearly worse than in the baseline · 3 it could not be measured or compared, memory is about to run
-out, or production needs more than the test.`,
-		Example: `  plimsoll check deploy/web                                          a quick test
-  plimsoll check deploy/web --path /orders --rate 300/s              with a realistic path
+Exit codes: 0 passed · 1 an SLO was missed, a limit was used up, a container was killed, a new version leaks,
+or a measurement is clearly worse than in the baseline · 3 it could not be measured or compared, memory is about to
+run out, or production needs more than the test.`,
+		Example: `  plimsoll check deploy/web --path /orders --rate 300/s              a quick test
   plimsoll check k8s/ --set-image app=shop/web:2                     does the next release fit its values?
   plimsoll check k8s/ --before ../main --diff values.diff            what does my branch change?
-  plimsoll check -f scenarios.yaml                                   make a baseline
+  plimsoll check k8s/ deploy/web --with db,job/migrate               with a database of its own
   plimsoll check -f scenarios.yaml --baseline baseline.json          the stage before production`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -80,8 +79,8 @@ out, or production needs more than the test.`,
 		return nil
 	})
 	o.registerHeaders(c.Flags())
-	shortenHelp(c, "file", "path", "rate", "slo", "output", "max-time", "set-image", "baseline", "before", "dry-run",
-		"yes")
+	shortenHelp(c, "file", "path", "rate", "slo", "output", "max-time", "set-image", "baseline", "before", "with",
+		"dry-run", "yes")
 	a.oldClusterFlags(c, &config.Config)
 	return c
 }

@@ -55,10 +55,11 @@ func (a *app) rootCommand() *cobra.Command {
 		Short:       "Find CPU and memory requests and limits, from history and by load tests",
 		Long: `Plimsoll finds the CPU and memory requests and limits that workloads need:
 by load-testing a temporary copy, and from their past usage.`,
-		Example: `  plimsoll demo                      see it work, on this machine
-  plimsoll check deploy/web -n shop  a quick test, on a copy of web
-  plimsoll tune deploy/web -n shop   new requests and limits
-  plimsoll scan -n shop              find waste and risks; changes nothing`,
+		Example: `  plimsoll demo                                  see it work, on this machine
+  plimsoll check k8s/ --before ../main           would my branch leak, or outgrow its limits?
+  plimsoll tune k8s/ --path /orders --rate 50/s  requests and limits for a new service
+  plimsoll tune deploy/web -n shop               new requests and limits, from a copy of web
+  plimsoll scan -n shop                          find waste and risks; changes nothing`,
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		Args: func(c *cobra.Command, args []string) error {

@@ -35,7 +35,6 @@ With -n, -l or -A and no workload, it learns the traffic of each workload there,
   plimsoll tune k8s/ --path /orders --rate 50/s        a service that is not deployed yet
   plimsoll tune deploy/web --set-image app=shop/web:2  the next release
   plimsoll tune deploy/web --rate 5x                   a launch at five times production's peak
-  plimsoll tune -f scenarios.yaml --resume             continue after a crash or Ctrl-C
   plimsoll tune -n shop --max-time 6h                  a whole namespace, in one night`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -61,7 +60,7 @@ With -n, -l or -A and no workload, it learns the traffic of each workload there,
 	takeRelease(c, &config.Config)
 	a.takeArguments(c, &o, &config.Config, arguments.TestMany)
 	shortenHelp(c, "file", "path", "rate", "slo", "output", "max-time", "all-namespaces", "resume",
-		"set-image", "from", "memory-limit", "dry-run", "yes")
+		"set-image", "with", "raise-only", "memory-limit", "dry-run", "yes")
 	a.oldApplyFlag(c, &config)
 	a.oldSearchFlags(c, &config)
 	a.oldClusterFlags(c, &config.Config)
