@@ -11,7 +11,7 @@ import (
 )
 
 // leakAdvice follows the verdict on a version that leaks.
-const leakAdvice = "No limit mends a leak."
+const leakAdvice = "No limit fixes a leak."
 
 // changeOf returns what a check knows of the change that it has judged. The result is zero for any other run.
 func changeOf(r Run) baseline.ChangeFacts {

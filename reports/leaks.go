@@ -79,7 +79,7 @@ func leakDrawing(r Run, leak trial.Leak) drawing {
 		trial.MemoryLeak: "Memory", trial.DescriptorLeak: "Open descriptors", trial.ThreadLeak: "Threads",
 		trial.ConnectionLeak: "Open connections"}
 	d := drawing{Width: 372, Height: 260, figure: figure{Title: titles[leak.Kind] + " of " + Clean(leak.Container)}}
-	d.Sentence = "What it held as the requests went on, in trial"
+	d.Sentence = "What it held as the traffic went on, in trial"
 	d.Trials = links(r, leak.Trials...)
 	hits, amounts := leak.Readings(slices.Concat(r.Trials, r.Extra))
 	if len(hits) < 2 {
@@ -96,7 +96,7 @@ func leakDrawing(r Run, leak trial.Leak) drawing {
 	for _, count := range roundSteps(end, 3) {
 		d.tickAcross(x, count, units.Number(count))
 	}
-	d.nameAcross(x, "requests")
+	d.nameAcross(x, "HTTP requests")
 	draw := func(key drawnKey, hits, amounts []float64) {
 		var points []float64
 		for i := 0; i < len(hits) && hits[i] <= end; i += len(hits)/mostSamples + 1 {

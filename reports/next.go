@@ -68,7 +68,7 @@ func afterSearch(r Run) []document.Step {
 	case result.Outcome == trial.Unexplained:
 		return advice("more CPU or memory will not help: find the bottleneck in the service or its dependencies")
 	case result.Leak != nil:
-		return advice(keepValues + "mend the leak")
+		return advice(keepValues + "fix the leak")
 	case len(result.Unsettled) > 0:
 		return advice(keepValues + "look for a leak or run a longer soak")
 	}
@@ -152,7 +152,7 @@ func afterCheck(r Run) []document.Step {
 	case changeOf(r).Diff != "":
 		return []document.Step{writeBackStep(r, "writes the values with which this version has passed")}
 	case c.FailsBy(baseline.Growth):
-		return advice("mend the leak, because no limit does; " +
+		return advice("fix the leak, because no limit does; " +
 			"if it is a cache that fills more slowly than the test could show, set check.accepted_growth")
 	case c.Filling && c.Judgement != trial.Fail:
 		return advice("look for a memory leak, or watch the memory for longer")

@@ -164,7 +164,7 @@ func (s *search) notSettled() trial.Step {
 	step := s.end(trial.NotConfirmed, "")
 	r := step.Result
 	if r.Leak = s.soaks.leak; r.Leak != nil {
-		why = fmt.Sprintf("memory leaks, and no limit mends that. After a soak of %s", length)
+		why = fmt.Sprintf("memory leaks, and no limit fixes that. After a soak of %s", length)
 	}
 	var facts []string
 	for _, u := range s.soaks.unsettled {
@@ -197,7 +197,7 @@ func AddLeakTest(r *trial.Result, test *trial.LeakTest) {
 	r.LeakTest = test
 	isOpen := func(l trial.Leak) bool { return l.Trend != trial.Flat }
 	if leak, found := test.Leak(); found {
-		r.Why = "container " + leak.String() + ". No limit mends a leak" + nothingLowered
+		r.Why = "container " + leak.String() + ". No limit fixes a leak" + nothingLowered
 	} else if test != nil && test.Untested == "" && !slices.ContainsFunc(test.Growth, isOpen) {
 		r.Why = fmt.Sprintf("%s in the soak, but the growth stopped within %d requests, as that of a cache does%s",
 			r.Leak, test.Hits, nothingLowered)
