@@ -113,8 +113,7 @@ func followLogIn(t *testing.T, r *reader, page string) {
 	r.record(t, page, r.succeeding(t, s.env))
 }
 
-// followPipeline also runs the generated job for a pull request that does not fit. The page and the README show that
-// job's comment.
+// followPipeline also runs the generated job for a pull request that does not fit. The page shows that job's comment.
 func followPipeline(t *testing.T, r *reader, page string) {
 	s := newShop(t, r, demoManifests(shopValues))
 	s.deploy()
@@ -132,7 +131,6 @@ func followPipeline(t *testing.T, r *reader, page string) {
 	comment, err := os.ReadFile(filepath.Join(r.dir, "plimsoll-report/comment.md"))
 	must(t, err)
 	writeComment(t, page, string(comment))
-	writeComment(t, filepath.Join(manual, "../README.md"), string(comment))
 }
 
 // followWeekly also runs the generated pipeline with the page's kubeconfig, which has to open a pull request.
