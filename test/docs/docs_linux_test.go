@@ -50,7 +50,6 @@ var left = []struct {
 	{regexp.MustCompile(`load --on `), "needs other machines; loadgen/remote has some"},
 	{regexp.MustCompile(`capacity http`), "sends more and more requests until a service fails; test/e2e has one"},
 	{regexp.MustCompile(`^sed |latest/report\.json|^plimsoll tune$`), "TestTutorial follows it"},
-	{regexp.MustCompile(`--resume`), "goes on after a crash, and here none was; test/kill and cmd/plimsoll have some"},
 	{regexp.MustCompile(`^systemd-run --user`), "needs a user's session of systemd"},
 	{regexp.MustCompile(`^plimsoll comment`), "needs a pull request; test/e2e has one"},
 	{regexp.MustCompile(`^helm template|compat \S+\.yaml`), "needs a chart or manifests; test/chart and cmd/plimsoll have some"},
@@ -292,6 +291,13 @@ func (r *reader) follow(t *testing.T, line string) (printed string, ran bool) {
 	}
 	if strings.Contains(line, "init --ci") {
 		os.RemoveAll(filepath.Join(r.dir, ".github")) //nolint:errcheck // a reader chooses one of the pipelines
+	}
+	if strings.Contains(line, " --kind ") { // the job builds the reader's image
+		dockerfile := filepath.Join(r.dir, "Dockerfile")
+		if err := os.WriteFile(dockerfile, []byte("FROM scratch\n"), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		defer os.Remove(dockerfile) //nolint:errcheck // the readers of the other lines have none
 	}
 	if run := read.FindStringSubmatch(line); run != nil && !strings.Contains(line, "--dry-run") {
 		if err := os.WriteFile(filepath.Join(r.dir, run[1]), r.model, 0o644); err != nil {
