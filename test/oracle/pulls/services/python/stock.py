@@ -34,8 +34,9 @@ pydantic: Any = importlib.import_module("pydantic") if RELEASE == "adapter" else
 offers: Any = importlib.import_module("cachetools").TTLCache(maxsize=5000, ttl=120) if RELEASE == "ttl" else None
 offers_lock = threading.Lock()
 if pydantic:
+    list_of: Any = list  # mypy would look for the class that the next line has yet to create
     Category: Any = pydantic.create_model(
-        "Category", __module__=__name__, name=(str, ...), parts=(list["Category"], [])
+        "Category", __module__=__name__, name=(str, ...), parts=(list_of["Category"], [])
     )
     Category.model_rebuild()
 
