@@ -125,10 +125,15 @@ func addressIn(text string) netip.AddrPort {
 	return netip.AddrPortFrom(address.Unmap(), uint16(port))
 }
 
-// linksIn returns the targets of the links in a folder. A link may be gone by the time it is read.
+// linksIn returns the targets of the links in a folder. A target that is a folder ends with a slash, so that the target
+// counts for itself and not for its parent. A link may be gone by the time it is read.
 func linksIn(folder string) (targets []string) {
 	for _, name := range namesIn(folder) {
-		if target, err := os.Readlink(folder + "/" + name); err == nil {
+		target, err := os.Readlink(folder + "/" + name)
+		if _, notFolder := os.Lstat(folder + "/" + name + "/"); notFolder == nil {
+			target += "/"
+		}
+		if err == nil {
 			targets = append(targets, target)
 		}
 	}

@@ -46,6 +46,20 @@ func TestWhatAProcessHolds(t *testing.T) {
 	}
 }
 
+func TestAnOpenFolderCountsForItself(t *testing.T) {
+	folder := t.TempDir()
+	listing, err := os.Open(folder)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listing.Close()
+	now, _ := OfProcesses([]string{"/proc/self"})
+	want := trial.LeakPlace{Name: "files in " + serial.ReplaceAllString(folder, "N")}
+	if got := now[trial.DescriptorLeak]; got[want] != 1 {
+		t.Errorf("got %v, want one descriptor for %q", got, want.Name)
+	}
+}
+
 func TestHeapOfAGoProgramThatServesItsProfile(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(pprof.Index))
 	defer server.Close()
