@@ -7,7 +7,7 @@ import (
 )
 
 // cases are the pull requests of the proof. The name of each begins with its service.
-var cases = slices.Concat(firstCases, laterCases, leakCases)
+var cases = slices.Concat(firstCases, laterCases, leakCases, reportedCases)
 
 // firstCases are the half of the proof that was known while the code was written.
 var firstCases = []pullRequest{

@@ -63,6 +63,17 @@ const features = {
       }
     };
   },
+  validation: () => validating(() => ({ type: "object", properties: { page: { type: "string", maxLength: 1 } } })),
+  "one-schema"() {
+    const schema = { type: "object", properties: { page: { type: "string", maxLength: 1 } } };
+    return validating(() => schema);
+  },
+  "default-logger"() {
+    const winston = load("winston");
+    return function logVisit(request) {
+      winston.info("a visit", { path: request.path, method: request.method });
+    };
+  },
   "metrics-by-route": () => timing(request => request.path.replace(/\d+/, ":id")),
   "metrics-by-request": () => timing(() => crypto.randomBytes(8).toString("hex")),
 };
@@ -76,6 +87,18 @@ function timing(labelOf) {
   const histogram = new (load("prom-client").Histogram)({ name: "seconds", help: "Time", labelNames: ["label"] });
   return function timeRequest(request, reply) {
     reply.on("finish", histogram.startTimer({ label: labelOf(request) }).bind(null, {}));
+  };
+}
+
+/**
+ * Returns a step that validates the query against the schema that the function gives.
+ * @param {() => object} schemaOf
+ * @returns {Step}
+ */
+function validating(schemaOf) {
+  const ajv = new (load("ajv"))();
+  return function validateQuery(request) {
+    ajv.validate(schemaOf(), request.query);
   };
 }
 

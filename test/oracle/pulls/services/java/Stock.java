@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
@@ -88,6 +89,9 @@ final class Stock {
             File export = File.createTempFile("stock", ".json");
             export.deleteOnExit();
             Files.delete(export.toPath());
+        }
+        if (RELEASE.equals("list-files") && Files.list(Path.of("/tmp")).noneMatch(Files::isRegularFile)) {
+            exchange.getResponseHeaders().set("X-Exports", "none");
         }
         if (RELEASE.equals("executor")) {
             Executors.newScheduledThreadPool(1).schedule(exchange::close, 5, TimeUnit.SECONDS).cancel(false);

@@ -1,0 +1,23 @@
+package pulls
+
+import "github.com/plimsoll/plimsoll/trial"
+
+// reportedCases follow public bug reports that were chosen after the judge of leaks was written, so do not fit them to
+// its results. services/README.md has the reports.
+var reportedCases = []pullRequest{
+	{
+		name: "express-ajv-one-schema", kind: harmless, before: version{release: "one-schema", module: "ajv@6.12.6"},
+		after: version{module: "ajv@8.17.1"},
+	},
+	{
+		name: "express-ajv", kind: leak, before: version{release: "validation", module: "ajv@6.12.6", cpu: "200m"},
+		after: version{module: "ajv@8.17.1"}, truth: heap(707, `ajv/`),
+	},
+	upgrade("express-winston", "default-logger", "winston@2.4.5", "winston@3.7.2",
+		heap(50, `winston/|readable-stream/|logVisit`)),
+	leakIn("java-list-files", "list-files", truth{of: trial.DescriptorLeak, perHour: 360_000, where: `files in /tmp`}),
+	{
+		name: "gootel-contexts", kind: leak, before: version{runtime: "0.45.0"}, after: version{release: "contexts"},
+		truth: truth{of: trial.MemoryLeak, perHour: 125, where: `main\.reserve`},
+	},
+}
