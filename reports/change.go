@@ -2,7 +2,9 @@ package reports
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
@@ -30,15 +32,11 @@ func checkHeadline(r Run) string {
 	return cmp.Or(r.Check.Headline(r.Trials), verdict)
 }
 
-// uncomparedWith returns the version with which the user expects a comparison that the check lacks, or "".
-func uncomparedWith(r Run) string {
-	switch change := changeOf(r); {
-	case change.WhyNotBranch != "":
-		return "the target branch"
-	case change.WhyAlone != "", change.Versus != "" && len(r.Check.Differences) == 0 && !r.Check.SharesFailure():
-		return "the version before"
-	}
-	return ""
+// lacksComparison reports whether the user expects a comparison with the base version that the check has not made.
+func lacksComparison(r Run) bool {
+	change := changeOf(r)
+	lacksFigures := change.Versus != "" && len(r.Check.Differences) == 0 && !r.Check.SharesFailure()
+	return change.WhyNotBranch != "" || change.WhyAlone != "" || lacksFigures
 }
 
 // whatWasCompared returns the sentence that names the workload, its load and the version before.
@@ -59,7 +57,7 @@ func whatWasCompared(r Run) string {
 		return text + ", and then " + change.Versus + " got the same."
 	case len(r.Check.Differences) > 0:
 		return text + ", as the baseline did."
-	case uncomparedWith(r) != "":
+	case lacksComparison(r):
 		return text + ", and was judged alone."
 	}
 	return text + "."
@@ -72,20 +70,44 @@ func addChange(d *document.Document, r Run) {
 		d.Why = append(d.Why, whatWasCompared(r))
 	}
 	if len(change.ChangedKeys) > 0 {
-		d.Warn("the scenario file differs from that of the version before in " +
+		d.Warn("the scenario file differs from that of the base version in " +
 			Clean(units.FirstOf(change.ChangedKeys, 10)) + "; make sure that the test has not become weaker")
 	}
 	if change.WhyAlone != "" {
-		d.Warn("this version was judged alone, because the version before could not be measured: " + change.WhyAlone)
+		d.Warn("this version was judged alone, because the base version could not be measured: " + change.WhyAlone)
 	}
 	if change.WhyNotBranch != "" {
-		d.Warn("the target branch was not compared: " + change.WhyNotBranch)
+		d.Warn("the base version was not compared: " + change.WhyNotBranch)
 	}
 	if change.WhyNoDiff != "" {
 		d.Warn("the search has found no values: " + change.WhyNoDiff)
+	}
+	if change.DiffFile != "" {
+		d.Why = append(d.Why, "It has passed with "+raisedValues(r.Goal.Before, change.Values)+".",
+			fmt.Sprintf("These values are in %s. The check and the search for them took %s.",
+				Clean(change.DiffFile), units.Time(r.elapsed()+change.SearchTime)))
 	}
 	if change.Diff != "" {
 		diff := document.Code{Label: "The diff", Text: change.Diff}
 		d.Detail(document.Section{Title: "Values that have passed", Code: []document.Code{diff}})
 	}
+}
+
+// raisedValues lists the requests and limits that a search has changed, such as "a memory limit of 210Mi for app".
+func raisedValues(today, found trial.Settings) string {
+	var all []string
+	for _, s := range found {
+		for _, resource := range []trial.Resource{trial.CPU, trial.Memory} {
+			l := trial.Limit{Container: s.Container, Resource: resource}
+			add := func(setting string, was, is int64) {
+				if is != was {
+					all = append(all, fmt.Sprintf("a %s %s of %s for %s", resource.Name(), setting, resource.Text(is),
+						Clean(s.Container)))
+				}
+			}
+			add("request", today.Request(l), found.Request(l))
+			add("limit", today.Limit(l), found.Limit(l))
+		}
+	}
+	return cmp.Or(strings.Join(all, ", and "), "today's values")
 }

@@ -51,7 +51,7 @@ func addCheck(d *document.Document, r Run) {
 		case f.Rule == baseline.Regression, f.Error && i == 0: // the table or the verdict has it
 		case leaks && f.Text == leak.String(): // so has the line on the leak
 		case f.Shared:
-			d.Facts = append(d.Facts, "The version before has this risk too: "+Clean(f.Text)+".")
+			d.Facts = append(d.Facts, "The base version has this risk too: "+Clean(f.Text)+".")
 		case f.Error:
 			d.Warnings = append(d.Warnings, document.Warning{Level: document.Error, Text: f.Text})
 		case f.Rule == baseline.Growth:
@@ -65,7 +65,11 @@ func addCheck(d *document.Document, r Run) {
 	if d.Tables = []document.Table{usage}; len(c.Differences) > 0 {
 		d.Tables[0] = differenceTable(slices.DeleteFunc(slices.Clone(c.Differences), func(x baseline.Difference) bool { return !x.Worse && !x.Better && !x.Main() }), false)
 		d.Detail(document.Section{Title: "All figures against the baseline", Tables: []document.Table{differenceTable(c.Differences, true)}})
-		d.Detail(document.Section{Title: "Usage", Tables: []document.Table{usage}})
+		if r.Goal.Release != nil { // whether a release fits is the verdict, so its usage is no detail
+			d.Tables = append(d.Tables, usage)
+		} else {
+			d.Detail(document.Section{Title: "Usage", Tables: []document.Table{usage}})
+		}
 	}
 	d.Detail(document.Section{Title: "How far to trust it", Lines: sentences(slices.DeleteFunc(slices.Clone(c.Notes), func(note string) bool { return slices.Contains(r.Warnings, note) }))})
 	d.Detail(document.Section{Title: "Requests and limits above twice the usage", Lines: spare})

@@ -97,8 +97,8 @@ func commentNotes(r Run) (notes []string) {
 		return f.Text
 	}
 	change := changeOf(r)
-	add("The target branch was not compared: ", change.WhyNotBranch)
-	add("The version before could not be measured: ", change.WhyAlone)
+	add("The base version was not compared: ", change.WhyNotBranch)
+	add("The base version could not be measured: ", change.WhyAlone)
 	add("This pull request changes its own test: ", units.FirstOf(change.ChangedKeys, 5))
 	if r.Check.FailsBy(baseline.Growth) {
 		notes = append(notes, leakAdvice)

@@ -35,7 +35,7 @@ func TestTheFirstLineOfACommentHasTheVerdictAndItsCause(t *testing.T) {
 		"This version fits its requests and limits, but its scenario file has changed": {
 			Judgement: trial.Pass, Change: &baseline.ChangeFacts{ChangedKeys: []string{"slos"}},
 		},
-		"This version adds no risk to the version before": {
+		"This version adds no risk to the base version": {
 			Judgement: trial.Pass, Findings: []baseline.Finding{{Rule: baseline.TooSmall, Shared: true}},
 		},
 		"This version leaks memory: it grows":                       failed(baseline.Growth, "it grows"),
@@ -85,11 +85,11 @@ func TestAVersionThatWasNeverReadyIsNotSaidToHaveGotLoad(t *testing.T) {
 
 func TestACommentClaimsNoComparisonThatDidNotHappen(t *testing.T) {
 	for want, change := range map[string]baseline.ChangeFacts{
-		"but it was not compared with the target branch":  {Versus: "the deployed version", WhyNotBranch: "no image"},
-		"but it was not compared with the version before": {WhyAlone: "it served nothing"},
-		"and was judged alone":                            {WhyAlone: "it served nothing"},
-		"The target branch was not compared: no image":    {WhyNotBranch: "no image"},
-		"outside the fence; add --allow shared":           {OutsideFence: "outside the fence; add --allow shared"},
+		"limits, but it was not compared with the base": {Versus: "the deployed version", WhyNotBranch: "no image"},
+		"but it was not compared with the base version": {WhyAlone: "it served nothing"},
+		"and was judged alone":                          {WhyAlone: "it served nothing"},
+		"The base version was not compared: no image":   {WhyNotBranch: "no image"},
+		"outside the fence; add --allow shared":         {OutsideFence: "outside the fence; add --allow shared"},
 	} {
 		got := commentOn(t, baseline.Check{Judgement: trial.Pass, Change: &change})
 		if !strings.Contains(strings.ToLower(got), strings.ToLower(want)) {

@@ -68,7 +68,7 @@ func (f versionFigure) samples(t trial.Trial, container string) (all []sample) {
 func (f versionFigure) drawing(t trial.Trial, before, after []sample) drawing {
 	d := drawing{Width: 480, Height: 210, figure: figure{Title: f.title, Trials: []link{linkTo(t)},
 		Sentence: "Both versions under the same traffic, in trial"}}
-	d.Legend = []drawnKey{{"before", "the version before"}, {"after", "this version"}}
+	d.Legend = []drawnKey{{"before", "the base version"}, {"after", "this version"}}
 	most := slices.MaxFunc(slices.Concat(before, after), func(a, b sample) int { return cmp.Compare(a.used, b.used) })
 	end := max(before[len(before)-1].at, after[len(after)-1].at)
 	x := d.across(0, end.Seconds())

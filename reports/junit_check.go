@@ -66,7 +66,7 @@ func scenarioCases(class, scenario string, trials []trial.Trial, r Run) []testCa
 		c.Name = Clean(scenario) + ": " + c.Name
 		why := sloDoubt(m, tr, trials)
 		if c.Failure != nil && r.Check.Judgement == trial.Pass {
-			why = "the version before misses it too, or nearly"
+			why = "the base version misses it too, or nearly"
 		}
 		if why != "" {
 			c.Output, c.Failure, c.Skipped = "", nil, &problem{Message: why}

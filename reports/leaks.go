@@ -108,7 +108,7 @@ func leakDrawing(r Run, leak trial.Leak) drawing {
 		}
 	}
 	hitsBefore, amountsBefore := leak.Readings(r.Before)
-	draw(drawnKey{"before", "the version before"}, hitsBefore, amountsBefore)
+	draw(drawnKey{"before", "the base version"}, hitsBefore, amountsBefore)
 	draw(drawnKey{"after", "this version"}, hits, amounts)
 	if leak.Limit > 0 {
 		draw(drawnKey{"ceiling", "the ceiling"}, []float64{0, end}, []float64{leak.Limit, leak.Limit})

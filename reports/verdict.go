@@ -190,7 +190,7 @@ func caveats(r Run) (all []caveat) {
 		add(leaks, "it leaks", "")
 		add(!leaks && c.LeakTest != nil && c.LeakTest.Untested != "", "leaks were not tested", "")
 		add(c.Unseen != "", "a regression could have gone unseen", "")
-		add(uncomparedWith(r) != "", "it was not compared with "+uncomparedWith(r), "")
+		add(lacksComparison(r), "it was not compared with the base version", "")
 		add(len(changeOf(r).ChangedKeys) > 0, "its scenario file has changed", "")
 	}
 	if c := r.Capacity; c != nil {

@@ -15,7 +15,7 @@ func checkField(c *CheckRules) field {
 	fields := func() []field {
 		return []field{
 			{key: "fail_on_change", value: scalar(&c.FailOnChange, yesNo()),
-				doc: "Fails a version that clearly needs more CPU, memory or time than the version before, " +
+				doc: "Fails a version that needs significantly more CPU, memory or time than the base version, " +
 					"even if it fits its requests and limits."},
 			{key: "accepted_growth", value: scalar(&c.AcceptedGrowth, memory(0, mostMemory)),
 				doc: "By how much memory may grow in an hour without being called a leak, as while a cache " +

@@ -26,13 +26,13 @@ With deploy/NAME (also sts, ds, rollout) it runs one short load test (a trial) o
 The trial takes about a minute, and longer at low rates. Give --path and --rate for realistic traffic.
 The copy uses the workload's real database (docs/safety.md).
 
-A new version gets the same traffic as the version before, and fails only for what it changes (docs/releases.md).
+A new version gets the same traffic as the base version, and fails only for what it changes (docs/releases.md).
 With only a scenario file, it runs every scenario. --baseline, a saved run of an earlier check or tune, shows what got
 worse since. After a long trial at a constant rate (a soak), it warns if memory or response times kept growing.
 
 Exit codes: 0 passed · 1 an SLO was missed, a limit was used up, a container was killed, a new version leaks,
-or a measurement is clearly worse than in the baseline · 3 it could not be measured or compared, memory is about to
-run out, or production needs more than the test.`,
+or a measurement is significantly worse than in the baseline · 3 it could not be measured or compared, memory is
+about to run out, or production needs more than the test.`,
 		Example: `  plimsoll check deploy/web --path /orders --rate 300/s              a quick test
   plimsoll check k8s/ --set-image app=shop/web:2                     does the next release fit its values?
   plimsoll check k8s/ --before ../main --diff values.diff            what does my branch change?
@@ -51,10 +51,10 @@ run out, or production needs more than the test.`,
 	f := c.Flags()
 	f.StringVar(&config.Baseline, "baseline", "", "compare with this `run` of check or tune (its folder, report.json or run.plimsoll)")
 	f.StringVar(&config.Before, "before", "",
-		"the `checkout` of the version before your change, or its scenario file; "+
+		"the `checkout` of the base version, or its scenario file; "+
 			"none judges a release alone (default for a release: the deployed version)")
 	f.StringArrayVar(&config.BeforeImages, "before-image", nil,
-		"the `image` of the version before, written as CONTAINER=IMAGE; can be repeated")
+		"the `image` of the base version, written as CONTAINER=IMAGE; can be repeated")
 	f.StringVar(&config.Diff, "diff", "",
 		"if a release needs higher values, search for them, and write the diff of its manifests to this `file`")
 	f.StringSliceVar(&failOn, "fail-on", nil, "also fail on these `findings`: too-large (a CPU or memory setting is more than twice the peak usage)")

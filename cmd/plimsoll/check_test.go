@@ -84,7 +84,7 @@ func TestCheckSimulated(t *testing.T) {
 func TestCheckComparesWithTheVersionBefore(t *testing.T) {
 	dir := t.TempDir()
 	baseline := filepath.Join(dir, "baseline.json")
-	const good, measured = "testdata/simulated.yaml", "now the version before"
+	const good, measured = "testdata/simulated.yaml", "now the base version"
 	if got := plimsoll(t, nil, "check", "-f", good, "--report-dir", dir, "-o", "json="+baseline); got.Code != 0 {
 		t.Fatalf("%+v", got)
 	}
@@ -103,7 +103,7 @@ func TestCheckComparesWithTheVersionBefore(t *testing.T) {
 		"no baseline, worse":                       {slow, good, "none.json", 0, true, "1.7 ms  +30.8% worse"},
 		"the baseline says worse, and so it is":    {strict, good, baseline, 1, true, "1.7 ms  +30.8% worse"},
 		"the baseline says worse, but both are so": {slow, asSlow, baseline, 0, true, "nothing got worse"},
-		"another load":                             {other, good, baseline, 0, true, "version before in scenarios;"},
+		"another load":                             {other, good, baseline, 0, true, "base version in scenarios;"},
 		"no such file":                             {good, "none.yaml", baseline, 2, false, "--before: scenario file: open none.yaml"},
 	} {
 		t.Run(name, func(t *testing.T) {

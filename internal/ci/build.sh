@@ -20,7 +20,7 @@ if [ -n "$BEFORE" ]; then
   elif (cd "$before" && IMAGE=$old_image GITHUB_WORKSPACE=$before CI_PROJECT_DIR=$before sh -ec "$BUILD"); then
     printf '%s\n' "$old_image" >.plimsoll/before-image
   else
-    echo "The target branch can't be built, so the version before is the deployed one, if there is one."
+    echo "The target branch can't be built, so the base version is the deployed one, if there is one."
   fi
 fi
 submodules .

@@ -92,7 +92,7 @@ func (c *check) prepare(s *session, file scenarios.File) error {
 		return fault.WithRemedy(fault.BadInput(err), fault.Remedy{Flag: "--max-time", Text: "; raise --max-time"})
 	}
 	if c.Baseline != "" && c.before.Name != "" && c.Next != nil {
-		s.Tell.Notice("--baseline is not used: the version before is tested in a copy of its own")
+		s.Tell.Notice("--baseline is not used: the base version is tested in a copy of its own")
 	} else if c.Baseline != "" {
 		if file.Workload.Kind == scenarios.Kubernetes {
 			goal.Replicas = 0 // the object has them

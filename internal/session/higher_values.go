@@ -27,6 +27,7 @@ func (c CheckConfig) findHigherValues(ctx context.Context, s *session, tested su
 	tested.File.Tuning = c.tuningOfSearch(tested.File.Tuning, report)
 	s.Tell.Notice("this version needs higher values, so a search goes on from these trials")
 	searching := &session{Reader: s.Reader, ask: s.ask} // the user has agreed only to the check
+	began := time.Now()
 	found, err := searching.run(ctx, &tested, &search{pods: tested.Pods, checked: report.Trials})
 	if found != nil {
 		err = errors.Join(err, s.Reports.Save(found.Folder, found.Report))
@@ -45,6 +46,9 @@ func (c CheckConfig) findHigherValues(ctx context.Context, s *session, tested su
 		change.WhyNoDiff = fault.Message(err)
 		err = nil
 	case found.Judgement == trial.Pass:
+		change.Values = found.Report.Result.Result.Settings
+		change.DiffFile = c.Diff
+		change.SearchTime = time.Since(began)
 		err = reportdir.WriteFile(c.Diff, []byte(change.Diff))
 	}
 	checked.Report = redact.Value(s.Secrets, report)

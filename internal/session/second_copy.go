@@ -19,7 +19,7 @@ import (
 
 // planSecondCopy adds the copy of the version before to the plan of a check, so that the user agrees to both copies.
 func planSecondCopy(trials *cluster.Trials, before subject.Before) {
-	trials.BesideBranch = before.Name == subject.TargetBranch
+	trials.BesideBranch = before.Name == subject.BaseVersion
 	trials.BesideDeployed = before.Name == subject.DeployedVersion
 	trials.Before = before.Config.Cluster.Next
 }
@@ -89,7 +89,7 @@ func (c *secondCopy) saveLog(trials []trial.Trial) error {
 func withSecondCopy(first, second []string) []string {
 	for _, warning := range second {
 		if !slices.Contains(first, warning) {
-			first = append(first, "in the version before, "+warning)
+			first = append(first, "in the base version, "+warning)
 		}
 	}
 	return first
@@ -100,7 +100,7 @@ func withSecondCopy(first, second []string) []string {
 func onlyAsDetails(tell event.Listener) event.Listener {
 	return func(e event.Event) error {
 		if notice, is := e.(event.Notice); is {
-			tell.Detail("the version before: " + notice.Text)
+			tell.Detail("the base version: " + notice.Text)
 		}
 		return nil
 	}

@@ -528,12 +528,12 @@ func TestStage(t *testing.T) {
 				code              int
 				printed, comment  string
 			}{
-				{"the first change", model + "# changed\n", change, 0, "now the version before", fits},
+				{"the first change", model + "# changed\n", change, 0, "now the base version", fits},
 				{"a push", "", "push", 0, "4  short scenario", ""},
 				{"an unchanged service", model + "# changed again\n", change, 0, "2  short scenario",
 					"as the baseline did"},
 				{"one that got worse", strings.Replace(model, "cpu_per_hit: 1.3ms", "cpu_per_hit: 1.7ms", 1), change, 0,
-					"now the version before", "## Each request costs app 31% more CPU, but this version fits"},
+					"now the base version", "## Each request costs app 31% more CPU, but this version fits"},
 				{"a bad file", strings.Replace(model, "kind: ramp", "kind: rammp", 1), change, 2, "rammp",
 					"could not begin"},
 				{"limits that are too low", strings.ReplaceAll(model, "memory: 512Mi}", "memory: 20Mi}"), change, 1, "OOM-killed", "OOM-killed"},
@@ -642,7 +642,7 @@ func TestStageOfARealService(t *testing.T) {
 		default:
 			t.Errorf("unchanged, pull request %d was not measured, and not for a busy machine:\n%s", i+1, j.printed)
 		}
-		t.Logf("unchanged, pull request %d: exit code %d, the version before was measured too: %v", i+1, j.code, strings.Contains(j.printed, "now the version before"))
+		t.Logf("unchanged, pull request %d: exit code %d, the base version was measured too: %v", i+1, j.code, strings.Contains(j.printed, "now the base version"))
 	}
 	t.Logf("of %d pull requests that change nothing, %d were green and %d could not be measured",
 		unchanged, green, notMeasured)

@@ -383,7 +383,7 @@ func sent(file scenarios.File) string {
 
 func sloText(all []scenarios.SLO) string {
 	if len(all) == 0 {
-		return "no more errors than with generous limits, and replies that are not clearly slower; or give --slo"
+		return "no more errors than with generous limits, and replies that are not significantly slower; or give --slo"
 	}
 	return strings.Join(lists.Map(all, func(s scenarios.SLO) string { return s.Text }), ", ")
 }

@@ -67,7 +67,7 @@ func (i inspection) checkSecondCopy(plan kube.Plan) error {
 // planSecondCopy adds to the plan of the first copy that a second one runs the version before, and where that copy
 // differs. It adds nothing if the run has no second copy.
 func (i inspection) planSecondCopy(ctx context.Context, b *planLines, plan kube.Plan) {
-	name := "the version of the target branch"
+	name := "the base version"
 	if !i.Trials.BesideBranch {
 		if !i.Trials.BesideDeployed || !i.workload.IsDeployed() {
 			return

@@ -26,8 +26,7 @@ const NoVersionBefore = "none"
 // The names of a version before, as a result has them.
 const (
 	DeployedVersion = "the deployed version"
-	TargetBranch    = "the target branch"
-	versionBefore   = "the version before"
+	BaseVersion     = "the base version"
 )
 
 // Before is the version with which a check compares. The zero value is none, and then its Name is empty.
@@ -61,7 +60,7 @@ func (r *Reader) ReadBefore(ctx context.Context, path string, images []string, n
 		checkout = path
 		file = inCheckout(checkout, now.Path)
 	} else if err != nil && path != "" && now.InCluster() {
-		return b, fault.BadInput(fmt.Errorf("--before: %w; name the folder of the target branch's checkout", err))
+		return b, fault.BadInput(fmt.Errorf("--before: %w; name the folder of the base version's checkout", err))
 	}
 	var text []byte
 	if now.InCluster() {
@@ -138,7 +137,7 @@ func (r *Reader) serviceBefore(ctx context.Context, path string, now Subject) (b
 	now.File.Workload = was
 	now.File.Traffic.URL = file.Traffic.URL
 	b = Before{Config: r.Config, Subject: now}
-	b.VersionBefore = baseline.VersionBefore{Name: versionBefore, Stage: baseline.Afterwards}
+	b.VersionBefore = baseline.VersionBefore{Name: BaseVersion, Stage: baseline.Afterwards}
 	return b, text, nil
 }
 
@@ -147,7 +146,7 @@ func (r *Reader) serviceBefore(ctx context.Context, path string, now Subject) (b
 func (r *Reader) releaseBefore(ctx context.Context, checkout string, images []string, isNamed bool, now Subject,
 ) Before {
 	b := Before{Config: r.Config, Subject: now}
-	b.VersionBefore = baseline.VersionBefore{Name: TargetBranch, Stage: baseline.Afterwards}
+	b.VersionBefore = baseline.VersionBefore{Name: BaseVersion, Stage: baseline.Afterwards}
 	given, err := r.releaseIn(checkout, images)
 	if err == nil {
 		b.Config.Release = given
@@ -159,7 +158,7 @@ func (r *Reader) releaseBefore(ctx context.Context, checkout string, images []st
 	}
 	if isNamed || len(images) > 0 {
 		b.WhyNotBranch = strings.Join(strings.Fields(err.Error()), " ")
-		r.Tell.Notice("warning: the deployed version, if there is one, stands in for the target branch: " +
+		r.Tell.Notice("warning: the deployed version, if there is one, stands in for the base version: " +
 			b.WhyNotBranch)
 	}
 	b.Name = DeployedVersion

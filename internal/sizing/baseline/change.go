@@ -1,6 +1,8 @@
 package baseline
 
 import (
+	"time"
+
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -9,7 +11,7 @@ import (
 
 // ChangeFacts are what a check knows of a release, or of a pull request, besides its findings.
 type ChangeFacts struct {
-	// Versus names the version before, such as "the target branch". It is absent if the version was judged alone.
+	// Versus names the version before, such as "the deployed version". It is absent if the version was judged alone.
 	Versus string `json:"versus,omitempty"`
 	// WhyAlone says why a version before could not be measured. It is absent for a new service.
 	WhyAlone string `json:"why_alone,omitempty"`
@@ -28,6 +30,10 @@ type ChangeFacts struct {
 	// Diff gives the manifests the values with which this version has passed. WhyNoDiff says why a search found none.
 	Diff      string `json:"diff,omitempty"`
 	WhyNoDiff string `json:"why_no_diff,omitempty"`
+	// Values are those of Diff, DiffFile is the file that has Diff, and SearchTime is how long the search took.
+	Values     trial.Settings `json:"values,omitempty"`
+	DiffFile   string         `json:"diff_file,omitempty"`
+	SearchTime time.Duration  `json:"search_time_ns,omitempty"`
 }
 
 // MemoryGrowth is by how many bytes the memory of a container grew with each request, at the end of a soak.

@@ -164,7 +164,7 @@ func (m *Measurement) RunBefore(ctx context.Context, trials []trial.Trial) {
 		}
 		m.Kind = Repeated{}
 	}
-	m.Say("now the version before, with the same trials")
+	m.Say("now the base version, with the same trials")
 	if err := m.open(); err != nil {
 		m.giveUp(err)
 		return
@@ -249,7 +249,7 @@ func (m *Measurement) CloseBefore() {
 
 // separate closes the version before, which gets its remaining trials after the tested version.
 func (m *Measurement) separate(why string) {
-	m.Say(why + ", so the version before is tested afterwards")
+	m.Say(why + ", so the base version is tested afterwards")
 	m.CloseBefore()
 	m.Versus.Stage = Afterwards
 }

@@ -26,7 +26,7 @@ func (c *Check) assessLoads(g Goal, all []trial.Trial, compare func(Goal, []tria
 	c.Filling = filling != ""
 	doubt := cmp.Or(filling, c.judgeScenarios(g, all), compare(g, trials), c.findLeaks(g, all))
 	if g.Tuning.Check.FailOnChange && g.Versus.Stage != Absent && len(c.Differences) == 0 {
-		doubt = cmp.Or(doubt, "check.fail_on_change is set, but no figure could be compared with the version before")
+		doubt = cmp.Or(doubt, "check.fail_on_change is set, but no figure could be compared with the base version")
 	}
 	if c.Change != nil && c.LeakTest != nil {
 		c.Change.Growth = memoryGrowth(c.LeakTest, g)

@@ -36,9 +36,9 @@ func (c Check) Headline(trials []trial.Trial) string {
 	case c.Judgement != trial.Pass:
 		return ""
 	case c.SharesFailure():
-		verdict = "fails no more than the version before does"
+		verdict = "fails no more than the base version does"
 	case slices.ContainsFunc(c.Findings, func(f Finding) bool { return f.Shared }):
-		verdict = "adds no risk to the version before"
+		verdict = "adds no risk to the base version"
 	}
 	switch worse := capitalized(c.ClearChange()); {
 	case worse == "":

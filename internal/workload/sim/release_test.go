@@ -67,7 +67,7 @@ func checkChange(t *testing.T, stage baseline.Stage, before, after version, seed
 ) ([]trial.Trial, baseline.Check) {
 	t.Helper()
 	m := baseline.Measurement{Goal: baseline.NewGoal(after.goal), Say: func(string) {}}
-	m.Versus = baseline.VersionBefore{Name: "the target branch", Stage: stage}
+	m.Versus = baseline.VersionBefore{Name: "the base version", Stage: stage}
 	m.Versus.Terms = baseline.NewTerms(before.goal, after.goal)
 	m.MaxTime = baseline.DefaultTime(m.Goal)
 	m.OpenBefore = func() (baseline.Version, error) {
