@@ -195,6 +195,10 @@ func TestOnlyAPlaceWithHalfOfTheNewGrowthIsNamed(t *testing.T) {
 		"allocated in log (a.js:9)": {
 			map[string]float64{"cache (a.js:3)": 1}, map[string]float64{"cache (a.js:4)": 0.7, "log (a.js:9)": 0.3},
 		},
+		"No single place has half of it": {
+			map[string]float64{"cache (a.js:3)": 1},
+			map[string]float64{"cache (a.js:4)": 0.7, "log (a.js:9)": 0.1, "trace (a.js:12)": 0.1},
+		},
 		"can't see the place": {
 			map[string]float64{"cache (a.js:3)": 1}, map[string]float64{"cache (a.js:4)": 0.7, "log (a.js:9)": 0.1},
 		},

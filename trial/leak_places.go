@@ -83,6 +83,13 @@ func (l Leak) Where() string {
 	if place := l.place(); place != "" {
 		return place + "."
 	}
+	var seen float64
+	for _, p := range l.Places {
+		seen += p.Amount
+	}
+	if seen > 0 && seen >= l.PerHit/2 {
+		return "No single place has half of it. The HTML report lists the largest places."
+	}
 	steps := map[string]string{
 		Java:     "Compare two heap dumps from \"jcmd PID GC.heap_dump\"",
 		NodeJS:   "Compare two heap snapshots from \"node --heapsnapshot-signal=SIGUSR2\"",
