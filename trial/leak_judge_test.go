@@ -21,6 +21,8 @@ type madeUp struct {
 	// noise is the standard deviation of each reading, and unread is true if the heap gives none.
 	noise  float64
 	unread bool
+	// hasWorkers is true if the kernel kills only a worker, which is then replaced.
+	hasWorkers bool
 	// places has the share of the growth that each place has.
 	places map[string]float64
 
@@ -70,6 +72,10 @@ func (m *madeUp) run(g Goal, step Step, number int) Trial {
 		}
 		if *c.Anonymous > 512*scenarios.MiB {
 			o.Kills = []Kill{{Kind: OOMKill, Container: "app", At: at}}
+		}
+		if len(o.Kills) > 0 && m.hasWorkers {
+			o.Kills[0].Kind = OOMChild
+			m.hits /= 2
 		}
 		o.Seconds = append(o.Seconds, Second{At: at, Throughput: load.PeakRate(), Containers: []ContainerSecond{c}})
 	}
@@ -162,6 +168,18 @@ func TestLeaksAreToldFromCaches(t *testing.T) {
 			if load > 11*time.Minute || (name == "nothing" && len(trials) > 2) {
 				t.Errorf("%s: %d trials took %v", name, len(trials), load)
 			}
+		}
+	}
+}
+
+func TestAWorkerThatIsKilledHidesNoLeak(t *testing.T) {
+	for _, perHit := range []float64{3000, 7000, 13000} {
+		flat := madeUp{kind: MemoryLeak, holds: leaks(0), hasWorkers: true}
+		leaking := flat
+		leaking.holds = leaks(perHit)
+		test, _ := testLeaks(flat, leaking, 1)
+		if leak, found := test.Leak(); !found || math.Abs(leak.PerHit/perHit-1) > 0.3 {
+			t.Errorf("%.0f bytes with each hit: got %+v", perHit, test)
 		}
 	}
 }

@@ -36,12 +36,10 @@ func (r podRun) isLeakTest() bool { return r[0].Step.Purpose == LiveData }
 
 func (r podRun) last() Trial { return r[len(r)-1] }
 
-// isFinal reports whether the kill has ended a container, and not only one of its processes.
-func (k Kill) isFinal() bool { return endsContainer(k.Kind) }
-
-// wasKilled reports whether a container has ended during the run.
+// wasKilled reports whether a container, or one of its workers, was killed during the run. A worker counts, because
+// the worker that replaces it starts small, and would make a leak look flat.
 func (r podRun) wasKilled() bool {
-	return slices.ContainsFunc(r, func(t Trial) bool { return slices.ContainsFunc(t.Observation.Kills, Kill.isFinal) })
+	return slices.ContainsFunc(r, func(t Trial) bool { return len(t.Observation.Kills) > 0 })
 }
 
 // each calls visit for every second of the container's first replica until a kill, with the hits that this replica
@@ -52,9 +50,9 @@ func (r podRun) each(container string, visit func(hits float64, c ContainerSecon
 		isIt := func(c ContainerUse) bool { return c.Container == container }
 		at := slices.IndexFunc(o.Containers, isIt)
 		replicas := len(slices.DeleteFunc(slices.Clone(o.Containers), func(c ContainerUse) bool { return !isIt(c) }))
-		kill, isKilled := lists.Find(o.Kills, Kill.isFinal)
+		isKilled := len(o.Kills) > 0
 		for _, s := range o.Seconds {
-			if at < 0 || (isKilled && s.At >= kill.At) {
+			if at < 0 || (isKilled && s.At >= o.Kills[0].At) {
 				break
 			}
 			if o.Load == nil { // another load tool does not report its hits
