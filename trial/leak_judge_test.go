@@ -21,7 +21,7 @@ type madeUp struct {
 	// noise is the standard deviation of each reading, and unread is true if the heap gives none.
 	noise  float64
 	unread bool
-	// hasWorkers is true if the kernel kills only a worker, which is then replaced.
+	// hasWorkers is true if the kernel kills only a worker, which is replaced before the kill is noticed.
 	hasWorkers bool
 	// places has the share of the growth that each place has.
 	places map[string]float64
@@ -74,7 +74,8 @@ func (m *madeUp) run(g Goal, step Step, number int) Trial {
 			o.Kills = []Kill{{Kind: OOMKill, Container: "app", At: at}}
 		}
 		if len(o.Kills) > 0 && m.hasWorkers {
-			o.Kills[0].Kind = OOMChild
+			o.Kills[0] = Kill{Kind: OOMChild, Container: "app", At: at + 400*time.Millisecond}
+			*c.Anonymous /= 2
 			m.hits /= 2
 		}
 		o.Seconds = append(o.Seconds, Second{At: at, Throughput: load.PeakRate(), Containers: []ContainerSecond{c}})

@@ -17,6 +17,10 @@ type podRun []Trial
 // afterPause is the start of a trial whose readings do not count, because they may be from the pause before the load.
 const afterPause = 3 * time.Second
 
+// beforeKill is the time before a kill whose readings do not count, because a kill is noticed only after it has freed
+// the memory.
+const beforeKill = 2 * time.Second
+
 // podRunsOf returns the soaks and the runs of the leak test among the trials, in their order.
 func podRunsOf(trials []Trial) (all []podRun) {
 	for _, t := range trials {
@@ -52,7 +56,7 @@ func (r podRun) each(container string, visit func(hits float64, c ContainerSecon
 		replicas := len(slices.DeleteFunc(slices.Clone(o.Containers), func(c ContainerUse) bool { return !isIt(c) }))
 		isKilled := len(o.Kills) > 0
 		for _, s := range o.Seconds {
-			if at < 0 || (isKilled && s.At >= o.Kills[0].At) {
+			if at < 0 || (isKilled && s.At >= o.Kills[0].At-beforeKill) {
 				break
 			}
 			if o.Load == nil { // another load tool does not report its hits
