@@ -119,7 +119,14 @@ func (s site) visitService(t *testing.T, service, path string) (stop func() (vis
 	visitor.Go(func() {
 		for ; sleep.For(ctx, time.Second/5); visits++ {
 			reply, err := client.Get("http://" + address + path)
-			if err != nil || reply.Body.Close() != nil || reply.StatusCode != http.StatusOK {
+			if err == nil {
+				err = reply.Body.Close()
+			}
+			if err == nil && reply.StatusCode != http.StatusOK {
+				err = errors.New(reply.Status)
+			}
+			if err != nil {
+				t.Logf("a visit to the live version failed at %s: %v", time.Now().Format(time.TimeOnly), err)
 				failed++
 			}
 		}
