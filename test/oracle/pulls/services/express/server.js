@@ -76,7 +76,44 @@ const features = {
   },
   "metrics-by-route": () => timing(request => request.path.replace(/\d+/, ":id")),
   "metrics-by-request": () => timing(() => crypto.randomBytes(8).toString("hex")),
+  "sessions-on-demand": () => sessions({ saveUninitialized: false }),
+  "sessions-for-all": () => sessions({ saveUninitialized: true }),
+  "shutdown-race"() {
+    const stopping = new Promise(resolve => process.once("SIGTERM", resolve));
+    return function quoteUnlessStopping(request) {
+      void Promise.race([quote(request.url), stopping]);
+    };
+  },
+  limiters() {
+    const { RateLimiterMemory } = load("rate-limiter-flexible");
+    const limiters = Array.from({ length: 16 }, () => new RateLimiterMemory({ points: 100, duration: 60 }));
+    return function limitVisitor() {
+      const visitor = crypto.randomBytes(8).toString("hex"); // Each request stands for a visitor who is new.
+      for (const limiter of limiters) void limiter.consume(visitor);
+    };
+  },
 };
+
+/**
+ * Returns a step that gives each visitor a session, with these options and the default store of express-session.
+ * @param {object} options
+ * @returns {Step}
+ */
+function sessions(options) {
+  const middleware = load("express-session")({ secret: "not a secret", resave: false, ...options });
+  return function openSession(request, reply) {
+    middleware(request, reply, () => {});
+  };
+}
+
+/**
+ * Returns the prices of ten products for the page at this address.
+ * @param {string} url
+ * @returns {Promise<object>}
+ */
+async function quote(url) {
+  return { url, lines: products.slice(0, 10).map(({ id, cents }) => ({ id, cents, tax: Math.round(cents / 5) })) };
+}
 
 /**
  * Returns a step that counts each request in a histogram, under the label that the function gives.

@@ -1,7 +1,9 @@
 """A stock API with Flask. RELEASE chooses what a pull request changed: see ../README.md."""
 
+import functools
 import hashlib
 import importlib
+import logging
 import os
 import threading
 import time
@@ -19,6 +21,8 @@ HASH_ROUNDS: dict[str, int] = {"cpu-130": 1140, "cpu-250": 5700}
 # Each of the two workers has a cache of its own.
 CACHE_ENTRIES: int = 1500
 CACHE_ENTRY_BYTES: int = 8000
+# Each of the two workers remembers so many delivery plans.
+REMEMBERED_PLANS: int = 6000
 # This stands for the call to another service that most requests of a real API wait for.
 WAREHOUSE_SECONDS: float = 0.010
 
@@ -41,6 +45,18 @@ if pydantic:
     Category.model_rebuild()
 
 
+def log_visit(request_id: uuid.UUID) -> None:
+    """Log the request's path with a logger that is named after the request."""
+    logging.getLogger(f"stock.visits.{request_id}").debug("a visit to %s", request.path)
+
+
+@functools.lru_cache(maxsize=REMEMBERED_PLANS)
+def plan_delivery(basket: uuid.UUID) -> list[str]:
+    """Return the days on which the basket can be delivered."""
+    name = str(basket)
+    return [f"basket {name} can arrive in {days} days" for days in range(1, 15)]
+
+
 def reply(value: object) -> Response:
     """Do for one request what the release has added, and return the value as JSON."""
     if RELEASE in LEAKED_BYTES:
@@ -56,6 +72,10 @@ def reply(value: object) -> Response:
     if RELEASE == "ttl":
         with offers_lock:
             offers[uuid.uuid4()] = os.urandom(10_000)
+    if RELEASE == "loggers":
+        log_visit(uuid.uuid4())
+    if RELEASE == "memo":
+        plan_delivery(uuid.uuid4())
     if RELEASE == "slow":
         time.sleep(WAREHOUSE_SECONDS + 0.002)
     if RELEASE == "errors":
