@@ -75,6 +75,7 @@ func (s *stock) applyRelease() {
 	if release == "transport" {
 		askWarehouse()
 	}
+	applyReported()
 	if release == "slow" {
 		time.Sleep(warehouseTime + time.Millisecond)
 	}

@@ -45,6 +45,7 @@ final class Stock {
             .toList();
     private final List<byte[]> audit = new ArrayList<>();
     private final Map<UUID, byte[]> cache = new LinkedHashMap<>();
+    private final Reported reported = new Reported();
 
     private static byte[] filled(int size) {
         byte[] bytes = new byte[size];
@@ -85,6 +86,7 @@ final class Stock {
     /** Answers /products?page=N with a page of products, and /products/ID with one. */
     private void answer(HttpExchange exchange) throws IOException {
         remember();
+        reported.apply(RELEASE, exchange.getRequestURI().getPath());
         if (RELEASE.equals("delete-on-exit")) {
             File export = File.createTempFile("stock", ".json");
             export.deleteOnExit();

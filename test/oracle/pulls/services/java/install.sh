@@ -7,4 +7,4 @@ if [ -n "${1:-}" ] && [ ! -d "$own" ]; then
   test/oracle/services/tomcat-g1-25/install.sh
   cp -al .cache/oracle/tomcat-g1-25 "$own"
 fi
-javac --release 17 -d "$own/classes" test/oracle/pulls/services/java/Stock.java
+javac --release 17 -d "$own/classes" test/oracle/pulls/services/java/*.java
