@@ -6,40 +6,38 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// cases are the pull requests of the proof. The name of each begins with its service.
-var cases = slices.Concat(firstCases, laterCases, leakCases, reportedCases)
+// cases are the sixty pull requests of the proof. The name of each begins with its service.
+var cases = slices.Concat(ordinaryCases, leakCases, reportedCases, largeCases)
 
-// firstCases are the half of the proof that was known while the code was written.
-var firstCases = []pullRequest{
-	{name: "nodejs-same-256mi", kind: unchanged, before: version{memory: "128Mi", limit: "256Mi"}, deployed: true},
+// ordinaryCases are changes of our own invention, with at least one of each kind.
+var ordinaryCases = []pullRequest{
 	{name: "nodejs-same-with", kind: unchanged, throwaway: true},
 	{name: "go-same-busy", kind: unchanged, neighbour: true},
-	{name: "python-same", kind: unchanged},
 	{name: "java-same", kind: unchanged, deployed: true},
-	{name: "java-same-busy", kind: unchanged, neighbour: true},
+	// Both versions allow a heap that is larger than the limit, and use little of it.
+	{name: "fastify-same-large-heap", kind: unchanged, before: version{options: "--max-old-space-size=2048"}},
 
-	{name: "nodejs-cache", kind: harmless, after: version{release: "cache"}, throwaway: true},
-	{name: "nodejs-22", kind: harmless, after: version{runtime: "22"}, deployed: true},
-	{name: "go-cache", kind: harmless, after: version{release: "cache"}},
-	{name: "python-worker-busy", kind: harmless, after: version{release: "worker"}, neighbour: true},
 	{name: "java-cache", kind: harmless, after: version{release: "cache"}},
-	{name: "java-25", kind: harmless, after: version{runtime: "25"}},
+	{name: "gohtml-views", kind: harmless, after: version{release: "views"}, deployed: true},
+	{name: "fastapi-third-worker", kind: harmless, before: version{options: "2"}, after: version{options: "3"}},
+	{name: "tomcat-export", kind: harmless, after: version{release: "export"}},
 
 	{
-		name: "nodejs-leak-1kb", kind: leak, after: version{release: "leak-1kb"}, deployed: true,
-		truth: heap(175, `text \(server\.js`),
+		name: "java-leak-100mi-busy", kind: leak, after: version{release: "leak-100mi"}, neighbour: true,
+		truth: heap(100, `byte\[\]`),
 	},
-	leakIn("java-leak-100mi", "leak-100mi", heap(100, `byte\[\]`)),
 	{
-		name: "python-cpu-250", kind: tooLarge, before: version{cpu: "100m"}, after: version{release: "cpu-250"},
-		says: `CPU request`,
+		name: "fastapi-sessions-busy", kind: leak, after: version{release: "sessions"}, neighbour: true,
+		truth: truth{of: trial.MemoryLeak, perHour: 100},
+	},
+	{
+		name: "gohtml-listener", kind: leak, after: version{release: "listener"}, deployed: true,
+		truth: truth{of: trial.MemoryLeak, perHour: 600, where: `goroutines that main\.`},
 	},
 	{name: "go-kill", kind: tooLarge, after: version{release: "kill"}, says: `killed`},
-	{name: "java-heap", kind: tooLarge, after: version{options: "-Xmx1g"}, says: `heap`},
-	{name: "nodejs-errors", kind: onlyErrors, after: version{release: "errors"}, says: `error|500`},
+	{name: "tomcat-maker", kind: onlyErrors, after: version{release: "maker"}, deployed: true, says: `error|500`},
 
-	{name: "go-cpu-130", kind: fits, after: version{release: "cpu-130"}, says: `CPU.*%|%.*CPU`},
-	{name: "python-slow", kind: fits, after: version{release: "slow"}, says: `times as long`},
+	{name: "fastify-signature", kind: fits, after: version{release: "signature"}, says: `CPU.*%|%.*CPU`},
 }
 
 // pullRequest is one case of the proof.
@@ -58,8 +56,10 @@ type pullRequest struct {
 	// throwaway is true if the job brings the database with --with. Otherwise a service with a database finds one in
 	// the namespace.
 	throwaway bool
-	// neighbour is true if another Pod burns CPU meanwhile.
+	// neighbour is true if another Pod burns every core of the node meanwhile.
 	neighbour bool
+	// large is the application of a case that uses none of our own services.
+	large *application
 }
 
 // truth describes a leak as it was measured without Plimsoll, or as it follows from the source.

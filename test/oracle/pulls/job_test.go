@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"syscall"
 	"testing"
@@ -30,7 +31,9 @@ func (run proof) test(t *testing.T, p pullRequest, folder string) result {
 	must(t, run.ctx.Err())
 	must(t, os.RemoveAll(folder))
 	namespace := run.cluster.NamespaceOf(t, developer)
-	run.populate(t, p, namespace)
+	if p.large == nil {
+		run.populate(t, p, namespace)
+	}
 	kubeconfig := kube.KubeconfigAs(t, run.cluster.Kubeconfig, developer, namespace)
 	repo := run.writeRepository(t, p, filepath.Join(folder, "repository"), kubeconfig)
 
@@ -81,7 +84,8 @@ func (run proof) populate(t *testing.T, p pullRequest, namespace string) {
 		start(s.manifests(t, before, image), "Available", "deploy/stock")
 	}
 	if p.neighbour {
-		start(render(t, "neighbour.yaml", map[string]any{"Image": image}), "Ready", "pod/neighbour")
+		neighbour := render(t, "neighbour.yaml", map[string]any{"Image": image, "Cores": runtime.NumCPU()})
+		start(neighbour, "Ready", "pod/neighbour")
 	}
 }
 

@@ -20,7 +20,7 @@ import (
 
 var (
 	state = flag.String("state", "", "folder for the results; a case that has one there is not run again")
-	names = flag.String("cases", "", "cases, separated by commas; all if empty")
+	names = flag.String("cases", "", "cases, separated by commas; the sixty of the proof if empty")
 )
 
 var shared kube.Shared
@@ -90,12 +90,13 @@ func chosenCases(t *testing.T) (chosen []pullRequest) {
 	if *names == "" {
 		return cases
 	}
+	known := slices.Concat(cases, moreCases)
 	for name := range strings.SplitSeq(*names, ",") {
-		i := slices.IndexFunc(cases, func(p pullRequest) bool { return p.name == name })
+		i := slices.IndexFunc(known, func(p pullRequest) bool { return p.name == name })
 		if i < 0 {
 			t.Fatalf("there is no case %q; test/oracle/pulls/*cases_test.go list the cases", name)
 		}
-		chosen = append(chosen, cases[i])
+		chosen = append(chosen, known[i])
 	}
 	return chosen
 }

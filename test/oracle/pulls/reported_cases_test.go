@@ -10,6 +10,14 @@ var reportedCases = []pullRequest{
 		after: version{module: "ajv@8.17.1"},
 	},
 	{
+		name: "express-limiters", kind: harmless,
+		after: version{release: "limiters", module: "rate-limiter-flexible@2.3.6"},
+	},
+	{name: "python-memo", kind: harmless, after: version{release: "memo"}},
+	{name: "java-statistics", kind: harmless, after: version{release: "statistics"}},
+	{name: "go-timers", kind: harmless, after: version{release: "timers"}},
+
+	{
 		name: "express-ajv", kind: leak, before: version{release: "validation", module: "ajv@6.12.6", cpu: "200m"},
 		after: version{module: "ajv@8.17.1"}, truth: heap(707, `ajv/`),
 	},
@@ -20,4 +28,14 @@ var reportedCases = []pullRequest{
 		name: "gootel-contexts", kind: leak, before: version{runtime: "0.45.0"}, after: version{release: "contexts"},
 		truth: truth{of: trial.MemoryLeak, perHour: 125, where: `main\.reserve`},
 	},
+	{
+		name: "express-sessions", kind: leak, after: version{release: "sessions-for-all"},
+		before: version{release: "sessions-on-demand", module: "express-session@1.18.1"},
+		truth:  heap(44, `express-session/|uid-safe/`),
+	},
+	leakIn("express-race", "shutdown-race", heap(174, `quote`)),
+	leakIn("python-loggers", "loggers", truth{of: trial.MemoryLeak, perHour: 136}),
+	leakIn("java-shutdown-hook", "shutdown-hook", heap(180, `java\.lang\.Thread`)),
+	leakIn("java-cache-key", "cache-key", heap(54, `byte\[\]|LabelKey`)),
+	leakIn("go-ticker", "ticker", truth{of: trial.MemoryLeak, perHour: 620, where: `main\.lockShelf`}),
 }

@@ -38,15 +38,12 @@ type repository struct {
 // writeRepository makes a repository in dir, whose target branch has the service, its traffic and the pipeline. The
 // merge of the pull request is checked out, as on GitHub's runner.
 func (run proof) writeRepository(t *testing.T, p pullRequest, dir, kubeconfig string) repository {
-	s := p.service(t)
-	before, after := p.versions(t)
-	released := run.images[s.imageKey(before)]
-	writeVersion := func(v version) {
-		writeFile(t, filepath.Join(dir, "k8s/stock.yaml"), s.manifests(t, v, released))
-		writeFile(t, filepath.Join(dir, "Dockerfile"), "FROM "+run.images[s.imageKey(v)]+"\n")
+	if p.large != nil {
+		p.large.writeFiles(t, dir)
+	} else {
+		before, _ := p.versions(t)
+		run.writeService(t, p, dir, before)
 	}
-	writeVersion(before)
-	writeFile(t, filepath.Join(dir, "stock.plimsoll.yaml"), readFile(t, "testdata/stock.plimsoll.yaml"))
 	// The build gives the image of the Dockerfile's only line a new name on the node, in place of a push.
 	tag := strings.Join(run.cluster.ImagesCommand(t), " ") + " tag --force"
 	writeFile(t, filepath.Join(dir, "build.sh"), tag+` "$(sed 's/^FROM //' Dockerfile)" "$IMAGE"`+"\n")
@@ -58,7 +55,10 @@ func (run proof) writeRepository(t *testing.T, p pullRequest, dir, kubeconfig st
 	r := repository{dir: dir, target: commitAll(t, dir, "Add the service")}
 
 	git(t, dir, "switch", "--quiet", "--create", p.name)
-	writeVersion(after)
+	if p.large == nil {
+		_, after := p.versions(t)
+		run.writeService(t, p, dir, after)
+	}
 	writeFile(t, filepath.Join(dir, "src/change.txt"), p.name+"\n") // the job skips a change of documentation alone
 	commitAll(t, dir, "Change the service")
 
@@ -66,6 +66,16 @@ func (run proof) writeRepository(t *testing.T, p pullRequest, dir, kubeconfig st
 	git(t, dir, "merge", "--quiet", "--no-ff", "--message", "Merge the pull request", p.name)
 	r.merge = git(t, dir, "rev-parse", "HEAD")
 	return r
+}
+
+// writeService writes the manifests, the scenario file and the Dockerfile of one version of the case's service.
+func (run proof) writeService(t *testing.T, p pullRequest, dir string, v version) {
+	s := p.service(t)
+	before, _ := p.versions(t)
+	released := run.images[s.imageKey(before)]
+	writeFile(t, filepath.Join(dir, "k8s/stock.yaml"), s.manifests(t, v, released))
+	writeFile(t, filepath.Join(dir, "Dockerfile"), "FROM "+run.images[s.imageKey(v)]+"\n")
+	writeFile(t, filepath.Join(dir, "stock.plimsoll.yaml"), readFile(t, "testdata/stock.plimsoll.yaml"))
 }
 
 // commitAll commits all files of a folder, and returns the commit.
@@ -83,12 +93,17 @@ func (p pullRequest) imageName() string {
 // writePipeline has Plimsoll write the pipeline into the repository.
 func (run proof) writePipeline(t *testing.T, p pullRequest, dir, kubeconfig string) {
 	args := []string{
-		"init", "--ci", "github", "k8s", "--set-image", "app=" + p.imageName(), "--image", run.ownImage,
-		"--kubeconfig", kubeconfig, "-o", pipelineFile,
+		"init", "--ci", "github", "k8s", "--image", run.ownImage, "--kubeconfig", kubeconfig, "-o", pipelineFile,
 	}
-	if p.throwaway {
+	container := "app"
+	switch {
+	case p.large != nil:
+		container = p.large.name
+		args = append(args, "--with", p.large.with)
+	case p.throwaway:
 		args = append(args, "--with", databaseFile)
 	}
+	args = append(args, "--set-image", container+"="+p.imageName())
 	must(t, os.MkdirAll(filepath.Join(dir, filepath.Dir(pipelineFile)), 0o755))
 	command := exec.CommandContext(run.ctx, run.program, append(args, "--", "sh", "build.sh")...)
 	command.Dir = dir

@@ -111,6 +111,12 @@ func loadImages(t *testing.T, cluster *kube.Cluster, due []pullRequest) images {
 		loaded[key] = cluster.LoadFolder(t, key, folder)
 	}
 	for _, p := range due {
+		if p.large != nil {
+			for _, name := range append([]string{p.large.name}, p.large.dependencies...) {
+				cluster.App(t, name)
+			}
+			continue
+		}
 		s := p.service(t)
 		before, after := p.versions(t)
 		load(s.imageKey(before), s.folder(), before.runtime)

@@ -16,17 +16,17 @@ type ended struct {
 }
 
 // tables returns a row for each case that has ended in the folder, and then the totals beside their targets: those
-// of all cases, and those of the later half.
+// of all cases, and those of the reported cases.
 func tables(t *testing.T, folder string) string {
-	var all, later []ended
+	var all, reported []ended
 	var text strings.Builder
 	text.WriteString("| pull request | exit code | time | highest load | words | first line | faults |\n")
 	text.WriteString("|---|---|---|---|---|---|---|\n")
-	for _, p := range cases {
+	for _, p := range slices.Concat(cases, moreCases) {
 		if r := readResult(t, filepath.Join(folder, p.name)); r != nil {
 			all = append(all, ended{p, *r})
-			if slices.Contains(laterCases, p) {
-				later = append(later, ended{p, *r})
+			if slices.Contains(reportedCases, p) {
+				reported = append(reported, ended{p, *r})
 			}
 			row := []string{r.FirstLine, strings.Join(p.faults(*r), "; ")}
 			for i := range row {
@@ -36,8 +36,8 @@ func tables(t *testing.T, folder string) string {
 				p.name, r.Exit, r.took(), r.MostLoad, r.Words, strings.Join(row, " | "))
 		}
 	}
-	fmt.Fprintf(&text, "\n%d of %d cases have ended.\n\n%s", len(all), len(cases), totals(all))
-	fmt.Fprintf(&text, "\nOf the later half, %d of %d have ended.\n\n%s", len(later), len(laterCases), totals(later))
+	fmt.Fprintf(&text, "\n%d cases have ended.\n\n%s", len(all), totals(all))
+	fmt.Fprintf(&text, "\nOf those, %d follow reports that were chosen later.\n\n%s", len(reported), totals(reported))
 	return text.String()
 }
 

@@ -35,7 +35,7 @@ if has /usr/bin/mypy mypy && installs $services/fastapi/install.sh; then
   /usr/bin/mypy --strict --no-error-summary --cache-dir $work/mypy $services/fastapi/shop.py
 fi
 if has javac default-jdk-headless; then
-  javac -Xlint:all -Werror -d $work $services/java/Stock.java
+  javac -Xlint:all -Werror -d $work $services/java/*.java
 fi
 if installs $services/tomcat/install.sh; then
   javac -Xlint:all -Werror -cp '.cache/oracle/stock-tomcat/lib/*' -d $work $services/tomcat/Shop.java
