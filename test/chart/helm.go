@@ -13,8 +13,14 @@ import (
 func NeedHelm(t *testing.T) {
 	t.Helper()
 	tier.Integration(t)
+	t.Setenv("PATH", PathWithHelm(t))
+}
+
+// PathWithHelm returns a value for PATH in which helm is found. If the machine has no helm, PathWithHelm installs it.
+func PathWithHelm(t *testing.T) string {
+	t.Helper()
 	if _, err := exec.LookPath("helm"); err == nil {
-		return
+		return os.Getenv("PATH")
 	}
 	cache, err := os.UserCacheDir()
 	if err != nil {
@@ -31,5 +37,5 @@ func NeedHelm(t *testing.T) {
 			t.Fatalf("install helm: %v\n%s", err, out)
 		}
 	}
-	t.Setenv("PATH", filepath.Join(prefix, "bin")+string(os.PathListSeparator)+os.Getenv("PATH"))
+	return filepath.Join(prefix, "bin") + string(os.PathListSeparator) + os.Getenv("PATH")
 }

@@ -5,8 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-
-	"github.com/plimsoll/plimsoll/test/chart"
 )
 
 // application is a large program that others wrote. Its job brings the database along.
@@ -51,7 +49,6 @@ func (a application) writeFiles(t *testing.T, dir string) {
 	manifests := filepath.Join(dir, "k8s")
 	switch a.name {
 	case "gitea":
-		chart.NeedHelm(t)
 		must(t, os.CopyFS(manifests, os.DirFS(throwaway+"gitea")))
 	case "wordpress":
 		must(t, os.CopyFS(manifests, os.DirFS(throwaway+"wordpress")))

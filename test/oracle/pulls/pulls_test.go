@@ -13,6 +13,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/plimsoll/plimsoll/test/chart"
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/built"
 	"github.com/plimsoll/plimsoll/test/support/tier"
@@ -57,6 +58,7 @@ func TestPullRequests(t *testing.T) {
 	})
 	hasEnded := func(p pullRequest) bool { return readResult(t, filepath.Join(folder, p.name)) != nil }
 	if due := slices.DeleteFunc(slices.Clone(chosen), hasEnded); len(due) > 0 {
+		must(t, os.Setenv("PATH", chart.PathWithHelm(t))) // t.Setenv would forbid the parallel cases
 		run.cluster = shared.Start(t)
 		run.ownImage = run.cluster.PlimsollByContent(t, run.program)
 		run.images = loadImages(t, run.cluster, due)
