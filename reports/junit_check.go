@@ -37,6 +37,9 @@ func checkSLOCases(class string, r Run) []testCase {
 		scenario string
 	}{{trial.Confirm, r.Goal.Tuning.Confirm}, {trial.Validate, r.Goal.Tuning.Probe}} {
 		trials := slices.DeleteFunc(slices.Clone(r.Trials), func(t trial.Trial) bool { return t.Step.Purpose != s.purpose })
+		if len(trials) == 0 && s.purpose == trial.Validate && s.scenario == r.Goal.Tuning.Confirm {
+			continue // the soak is the only scenario, and has its cases already
+		}
 		cases = append(cases, scenarioCases(class, s.scenario, trials, r)...)
 	}
 	for _, s := range r.Goal.Further() {

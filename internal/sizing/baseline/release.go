@@ -33,6 +33,9 @@ func (Release) assess(g Goal, c *Check, all []trial.Trial) (doubt string) {
 // nextOfRelease returns the next scenario to run. It returns false if all have run, or if the answer is known.
 func (g Goal) nextOfRelease(trials []trial.Trial, elapsed time.Duration) (trial.Step, bool) {
 	for _, step := range g.everyScenario() {
+		if g.wouldRepeatSoak(step, trials) {
+			continue
+		}
 		ran := trialsOf(step, trials)
 		switch needed := g.needsAnother(ran); {
 		case !needed && len(judgedAs(trial.Inconclusive, ran)) < len(ran):
@@ -48,6 +51,15 @@ func (g Goal) nextOfRelease(trials []trial.Trial, elapsed time.Duration) (trial.
 		return step, !settled(trials) && elapsed+g.Scenario(step.Scenario).Duration() <= g.MaxTime
 	}
 	return trial.Step{}, false
+}
+
+// wouldRepeatSoak reports whether a step of a release can be left out, because it would only run the soak again. That
+// is so for the short trial of a scenario file that has nothing but a soak, unless that trial has to fill the heaps.
+func (g Goal) wouldRepeatSoak(step trial.Step, trials []trial.Trial) bool {
+	if !isKind[Release](g) || step.Purpose != trial.Validate || len(trialsOf(step, trials)) > 0 {
+		return false
+	}
+	return step.Scenario == g.Tuning.Confirm && !g.fillsHeapsInShortTrial(trials)
 }
 
 // needsAnother reports whether the trials of one scenario leave its outcome open. Two of three decide, because a

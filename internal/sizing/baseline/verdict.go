@@ -40,7 +40,9 @@ func (c *Check) assessLoads(g Goal, all []trial.Trial, compare func(Goal, []tria
 // judgeScenarios adds a finding for each scenario that has failed, and returns the first doubt about one.
 func (c *Check) judgeScenarios(g Goal, trials []trial.Trial) (doubt string) {
 	for _, step := range g.Kind.steps(g) {
-		doubt = cmp.Or(doubt, c.judge(g, trialsOf(step, trials), scenarioName(step)))
+		if !g.wouldRepeatSoak(step, trials) {
+			doubt = cmp.Or(doubt, c.judge(g, trialsOf(step, trials), scenarioName(step)))
+		}
 	}
 	if slices.ContainsFunc(ownTrials(trials), func(t trial.Trial) bool { return isFinal(t) && g.isExcused(t) }) {
 		return "" // both versions were killed, which leaves nothing to learn from the other scenarios

@@ -270,3 +270,26 @@ func TestASearchStopsOnALeak(t *testing.T) {
 		}
 	}
 }
+
+func TestASoakThatIsTheOnlyScenarioRunsOnce(t *testing.T) {
+	onlySoaks := func(v *version) { v.goal.Tuning.Probe = v.goal.Tuning.Confirm }
+	hasItsProgramRead := func(v *version) {
+		v.spoil = func(_ trial.Step, o *trial.Observation) {
+			o.Programs = []trial.Program{{Container: v.Containers[0].Name}}
+		}
+	}
+	for name, c := range map[string]struct {
+		version       version
+		hasShortTrial bool
+	}{
+		"the soak has read the program":         {healthyVersion(t, onlySoaks, hasItsProgramRead), false},
+		"an unread program may have a heap":     {healthyVersion(t, onlySoaks), true},
+		"the file has a short scenario as well": {healthyVersion(t, hasItsProgramRead), true},
+	} {
+		trials, check := checkBeside(t, c.version, c.version, 1)
+		got := slices.ContainsFunc(trials, func(t trial.Trial) bool { return t.Step.Purpose == trial.Validate })
+		if got != c.hasShortTrial || check.Judgement != trial.Pass {
+			t.Errorf("%s: short trial %v, want %v; %s: %s", name, got, c.hasShortTrial, check.Judgement, check.Why)
+		}
+	}
+}
