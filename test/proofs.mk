@@ -129,10 +129,10 @@ comma = ,
 install = for name in $(or $(subst $(comma), ,$(SERVICES)),$(1)); do test/oracle/services/$$name/install.sh || exit 1; done
 
 # LANES (4) run side by side: all nine overload two cores. Steps that have ended are kept in .cache/oracle/hold/SERVICE: remove a folder to run its step again.
-HOLD ?= 45m
 hold: ## Values: applied values carry the tested load for HOLD (45m); nine services, or SERVICES=a,b
 	@$(call install,tomcat tomcat-g1-17 tomcat-g1-25 dotnet nodejs radicale httpbin pushgateway caddy)
-	$(prove) -timeout 12h -parallel $(or $(LANES),4) -run TestHold ./test/oracle/pods -args -state='$(CURDIR)/.cache/oracle/hold' -services='$(SERVICES)' -hold='$(HOLD)'
+	$(prove) -timeout 12h -parallel $(or $(LANES),4) -run TestHold ./test/oracle/pods \
+	  -args -state='$(CURDIR)/.cache/oracle/hold' -services='$(SERVICES)' -hold='$(or $(HOLD),45m)'
 
 days: ## Values: values hold on a day that tune never sends; 35 minutes. SERVICES=a,b; VM=1: cgroup v2
 	@$(call install,httpbin radicale webdis pushgateway caddy)
@@ -195,13 +195,15 @@ stall: ## Values: memory limits survive a stalled database; SERVICES=a,b; VM=1: 
 	  -state='$(abspath $(or $(STATE),.cache/oracle/stall))' -lanes=$(or $(LANES),1) -lowest=$(or $(LOWEST),true) \
 	  $(if $(VM),-vm) $(STALL)
 
-# Steps that have ended are kept in STATE/SERVICE: remove a folder to run its step again.
+# Steps that have ended are kept in STATE/SERVICE: remove a folder to run its step again. All tunes run first,
+# LANES (1) at a time. Then HELD_LANES (as LANES) deployed services at a time get visitors for HOLD (20m), and a lock.
 TEN_SERVICES = stock,cranes,wordpress,tracker,django,php-fpm,redmine,mediawiki,redis-commander,uwsgi
 NEW = $(or $(SERVICES),$(TEN_SERVICES))
-first-limits: ## Values: a new service's memory limit survives locked tables; SERVICES=a,b; 90 minutes
+first-limits: ## Values: a new service's requests fit, and it survives locked tables; SERVICES=a,b; hours
 	@$(call install_apps,mariadb postgresql redis $(subst $(comma), ,$(NEW)))
-	$(prove) -timeout 8h -run TestFirstLimits ./test/oracle/pods -args -stall=30s -services='$(NEW)' \
-	  -state='$(abspath $(or $(STATE),.cache/oracle/first-limits))' -lanes=$(or $(LANES),1) $(STALL)
+	$(prove) -timeout 12h -run TestFirstLimits ./test/oracle/pods -args -stall=30s -services='$(NEW)' \
+	  -state='$(abspath $(or $(STATE),.cache/oracle/first-limits))' -lanes=$(or $(LANES),1) \
+	  -held-lanes=$(or $(HELD_LANES),0) -hold='$(or $(HOLD),20m)' $(STALL)
 
 # Steps that have ended are kept in .cache/oracle/compare/SERVICE: remove a folder to run its step again.
 compare: ## Values: whose values survive five test cases, or DAYS=3,6: ours, KRR's or the VPA's; 2 hours

@@ -28,7 +28,7 @@ func compareStall(t *testing.T, start starter) {
 	}
 	var sides []stallSide
 	for _, set := range tools {
-		sides = append(sides, stallSide{step(set.name), set.values(t, sized)})
+		sides = append(sides, stallSide{step: step(set.name), settings: set.values(t, sized)})
 	}
 	site.stallIfDue(t, sides)
 	writeSidesHead(os.Stdout)

@@ -1,38 +1,39 @@
 package pods
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
+	"sync"
 	"testing"
-	"time"
 
 	apps "k8s.io/api/apps/v1"
 	core "k8s.io/api/core/v1"
+	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
-	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/oracle/apps/catalog"
 	"github.com/plimsoll/plimsoll/test/support/tier"
-	"github.com/plimsoll/plimsoll/trial"
 )
 
-var withCPURequest = flag.Bool("cpu-request", false,
-	"the services of TestFirstLimits keep their CPU requests, so that a busy machine need not search a CPU limit")
+var heldLanes = flag.Int("held-lanes", 0, "how many deployed services of TestFirstLimits run at once; 0: as -lanes")
 
 // The steps of TestFirstLimits.
 const tuneAsNew, lockTables = "tune-new", "stall-new"
 
-// TestFirstLimits tunes each service as a new one, beside a live version that shares its database. It then deploys the
-// service with its first values, and lets the database itself lock its tables.
+// TestFirstLimits tunes each service as a new one, beside a live version that shares its database. When all are tuned,
+// it deploys each service with its first values, sends visitors for the time of -hold, and lets the database itself
+// lock its tables. Each step has a database of its own, which ends with the step.
 func TestFirstLimits(t *testing.T) {
 	tier.Proof(t, "make first-limits")
+	if *length <= 0 {
+		t.Fatal("-hold must say how long a deployed service has visitors before the lock")
+	}
 	t.Cleanup(func() { writeFirstLimits(t, os.Stdout) })
 	start := newProofs(t)
 	all := slices.DeleteFunc(catalog.AllNew(), func(s catalog.Stalled) bool { return !chosen(*names, s.Name) })
@@ -40,17 +41,62 @@ func TestFirstLimits(t *testing.T) {
 		t.Fatalf("-services: %q is not among those of AllNew in test/oracle/apps/catalog/stalled.go", *names)
 	}
 	name := func(s catalog.Stalled) string { return s.Name }
-	together(t, *lanes, all, name, func(t *testing.T, s catalog.Stalled) {
-		site := newStallSite(t, start, s)
-		if site.due(t, tuneAsNew) {
-			must(t, os.RemoveAll(site.folder(lockTables))) // it was of other values
-			site.startDatabase()
-			t.Run(tuneAsNew, site.tuneAsNew)
-		}
-		if tuned := site.result(t, tuneAsNew); tuned != nil {
-			site.stallIfDue(t, []stallSide{{lockTables, tuned.Result.Settings}})
+	t.Run("tuned", func(t *testing.T) {
+		together(t, *lanes, all, name, func(t *testing.T, s catalog.Stalled) {
+			if site := newStallSite(t, start, s); site.due(t, tuneAsNew) {
+				must(t, os.RemoveAll(site.folder(lockTables))) // it was of other values
+				site.startDatabase()
+				t.Run(tuneAsNew, site.tuneAsNew)
+			}
+		})
+	})
+	t.Run("deployed", func(t *testing.T) {
+		for _, members := range groupsToDeploy(t, start, all) {
+			var g group
+			g.starting.Add(len(members))
+			together(t, len(members), members, name, func(t *testing.T, s catalog.Stalled) {
+				hold := &steadyHold{group: &g, started: sync.OnceFunc(g.starting.Done)}
+				defer hold.started() // the others must not wait for a service that has failed
+				site := newStallSite(t, start, s)
+				tuned := site.result(t, tuneAsNew).Result
+				hold.standard = tuned.Standard
+				site.stallIfDue(t, []stallSide{{step: lockTables, settings: tuned.Settings, hold: hold}})
+			})
 		}
 	})
+}
+
+// groupsToDeploy divides the tuned services that still await their lock into groups that run one after the other.
+// A group has at most -held-lanes services, and fewer if their CPU requests don't fit on the node. Databases request
+// nothing, and visitors are not Pods.
+func groupsToDeploy(t *testing.T, start starter, all []catalog.Stalled) (groups [][]catalog.Stalled) {
+	var free scenarios.MilliCPU
+	for _, app := range all {
+		site := newStallSite(t, start, app)
+		tuned := site.result(t, tuneAsNew)
+		if tuned == nil || !site.due(t, lockTables) {
+			continue
+		}
+		request := max(tuned.Result.Settings[0].CPURequest, seedCPURequest)
+		full := len(groups) == 0 || len(groups[len(groups)-1]) >= cmp.Or(*heldLanes, *lanes)
+		if !full && request > free {
+			t.Logf("%s requests %v and the node has %v left, so it begins the next group", app.Name, request, free)
+		}
+		if full || request > free {
+			groups = append(groups, nil)
+			free = allocatableCPU(t)
+		}
+		groups[len(groups)-1] = append(groups[len(groups)-1], app)
+		free -= request
+	}
+	return groups
+}
+
+// allocatableCPU returns what Pods may request in all on the first node.
+func allocatableCPU(t *testing.T) scenarios.MilliCPU {
+	nodes, err := shared.Start(t).Clients.CoreV1().Nodes().List(t.Context(), meta.ListOptions{})
+	must(t, err)
+	return scenarios.MilliCPU(nodes.Items[0].Status.Allocatable.Cpu().MilliValue())
 }
 
 // liveShare is how many times fewer visitors the live version has than the copy. The node can't carry both in full.
@@ -59,7 +105,7 @@ const liveShare = 5
 func (s *stallSite) tuneAsNew(t *testing.T) {
 	live := s.open(t)
 	s.deploy(live, nil, "")
-	endVisits := s.visit(live, s.awaitReady(live), liveShare)
+	endVisits := s.visit(live, s.awaitReady(live), liveShare, nil)
 
 	p := s.open(t)
 	p.loadProgram()
@@ -108,11 +154,7 @@ func (s *stallSite) withoutValues(p *proof) (d apps.Deployment) {
 	must(p.t, yaml.Unmarshal([]byte(s.applyBeside(p, s.name)), &d))
 	c := &d.Spec.Template.Spec.Containers[0]
 	useImage(p, c)
-	cpu := c.Resources.Requests.Cpu()
 	c.Resources = core.ResourceRequirements{}
-	if *withCPURequest {
-		c.Resources.Requests = core.ResourceList{core.ResourceCPU: *cpu}
-	}
 	if s.app.Restricted {
 		c.SecurityContext = &core.SecurityContext{
 			AllowPrivilegeEscalation: new(false),
@@ -121,69 +163,4 @@ func (s *stallSite) withoutValues(p *proof) (d apps.Deployment) {
 		}
 	}
 	return d
-}
-
-// harmedIn returns how many requests of the live version failed or were blocked during these trials, or just after.
-func harmedIn(stalls []trial.Trial, live *visits) int {
-	return lists.Count(live.Harmed, func(at time.Time) bool {
-		return slices.ContainsFunc(stalls, func(t trial.Trial) bool {
-			o := t.Observation
-			return at.After(o.Start) && at.Before(o.Start.Add(o.Warmup+o.Window+2*blockedFrom))
-		})
-	})
-}
-
-// writeFirstLimits has all services with results. It fails the test for each target that a service misses.
-func writeFirstLimits(t *testing.T, w io.Writer) {
-	writeHead(w, "service", "kind", "exit code", "minutes", "stalls", "machine's load", "memory limit", "why",
-		"failed or blocked live requests", "peak under the lock", "limit ÷ peak",
-		"kills, restarts and heap errors")
-	var minutes []float64
-	stalled := 0
-	for _, app := range catalog.AllNew() {
-		s := service{name: app.Name}
-		tuned := s.result(t, tuneAsNew)
-		if tuned == nil {
-			continue
-		}
-		e := tuned.Result.Evidence[len(tuned.Result.Evidence)-1]
-		if e.Safe != nil && e.Safe.Stall != nil && e.Safe.Stall.Trial > 0 {
-			stalled++
-		}
-		minutes = append(minutes, tuned.Took.Minutes())
-		stalls := slices.DeleteFunc(tuned.Trials, func(t trial.Trial) bool { return t.Step.Purpose != trial.Stalled })
-		harmed := harmedIn(stalls, tuned.LiveVisits)
-		if e.Recommended == 0 || tuned.Exit != 0 || harmed > 0 {
-			t.Errorf("%s: exit code %d, a memory limit of %d, and %d harmed requests of the live version",
-				app.Name, tuned.Exit, e.Recommended, harmed)
-		}
-		row := []string{app.Name, app.Kind, strconv.Itoa(tuned.Exit), fmt.Sprintf("%.1f", tuned.Took.Minutes()),
-			strconv.Itoa(len(stalls)), fmt.Sprintf("%.1f", tuned.Load), inMi(scenarios.Bytes(e.Recommended)),
-			e.LimitReason, strconv.Itoa(harmed)}
-		writeRow(w, append(row, underTheLock(t, app, s.result(t, lockTables))...)...)
-	}
-	if n := len(minutes); n > 0 {
-		slices.Sort(minutes)
-		_, _ = fmt.Fprintf(w, "\n%d of %d services had a real stall. The median time of tune was %.1f minutes.\n",
-			stalled, n, (minutes[(n-1)/2]+minutes[n/2])/2)
-	}
-}
-
-// underTheLock returns the columns about the database's own stall. They are empty if r is nil.
-func underTheLock(t *testing.T, app catalog.Stalled, r *result) []string {
-	if r == nil {
-		return make([]string, 3)
-	}
-	use := r.Hold.Containers[0]
-	limit, peak := use.Applied.MemoryLimit, r.Stall.Peaks.Held
-	harm := int(use.kills()) + int(use.Restarts) + r.Stall.HeapErrors
-	switch {
-	case harm > 0:
-		t.Errorf("%s did not survive the database's own stall", app.Name)
-	case r.Stall.Visits.Longest < r.Stall.Length*2/3:
-		t.Errorf("%s: no request has waited for the lock; the longest took %v", app.Name, r.Stall.Visits.Longest)
-	case !app.Heap && limit > max(2*peak, peak+64*scenarios.MiB):
-		t.Errorf("%s: its limit of %s is far above its peak of %s", app.Name, inMi(limit), inMi(peak))
-	}
-	return []string{inMi(peak), ratioText(limit, peak), strconv.Itoa(harm)}
 }

@@ -12,6 +12,7 @@ import (
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
+	"github.com/plimsoll/plimsoll/test/oracle/apps/gateway"
 	"github.com/plimsoll/plimsoll/test/support/machine"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -31,6 +32,8 @@ type stallSide struct {
 	step string
 	// settings are nil for the owner's values.
 	settings trial.Settings
+	// hold is nil if the stall comes after aroundStall, and nothing is measured before it.
+	hold *steadyHold
 }
 
 // stallRecord is what a stall did to one side. Its kills are in the result's Hold.
@@ -40,6 +43,8 @@ type stallRecord struct {
 	Visits visits        `json:"visits"`
 	// HeapErrors counts the lines of the log that report one.
 	HeapErrors int `json:"heap_errors,omitempty"`
+	// Before is nil for a side without a hold.
+	Before *steadyRecord `json:"before,omitempty"`
 }
 
 // stallIfDue runs one side at a time: after a stall, the backlog of two would overload the machine.
@@ -67,15 +72,23 @@ func (s *stallSite) stall(t *testing.T, side stallSide, node string) {
 	live := watchLive(t, p.cluster, p.livePod(), settings, filepath.Join(dir, "use.csv"))
 	endPeaks := watchPeaks(p, live)
 	awaitReadyOrKilled(p, live)
-	endVisits := s.visit(p, address, *slower)
-	load, length := machine.WatchLoad(), cmp.Or(*stallLength, usualStall)*time.Duration(*slower)
-	p.wait(aroundStall)
-	began := time.Now()
-	t.Logf("%s %s: the stall begins", began.Format(time.TimeOnly), s.name)
-	inDatabase := []string{"-n", s.database.namespace, "exec", s.app.Database + "-0", "--"}
-	p.cluster.Kubectl(t, slices.Concat(inDatabase, s.app.Stall(length))...)
-	p.wait(time.Until(began.Add(length)))
-	p.wait(aroundStall)
+	var measure func(gateway.Hit)
+	if side.hold != nil {
+		side.hold.begin()
+		measure = side.hold.add
+	}
+	endVisits := s.visit(p, address, *slower, measure)
+	load := machine.WatchLoad()
+	length := cmp.Or(*stallLength, usualStall) * time.Duration(*slower)
+	if side.hold != nil {
+		side.hold.wait(p)
+		side.hold.group.inTurn(p, func() { s.lock(p, length) })
+		p.wait(aroundStall - afterLock)
+	} else {
+		p.wait(aroundStall)
+		s.lock(p, length)
+		p.wait(aroundStall)
+	}
 	mean, most := load()
 	record := stallRecord{Length: length, Visits: endVisits(), Peaks: endPeaks()}
 	for line := range strings.Lines(p.cluster.Kubectl(t, "-n", p.namespace, "logs", "deploy/"+s.name)) {
@@ -84,8 +97,20 @@ func (s *stallSite) stall(t *testing.T, side stallSide, node string) {
 		}
 	}
 	r := result{Stall: &record, Hold: live.end(0), Load: mean, MostLoad: most}
+	if side.hold != nil {
+		record.Before = side.hold.record(r.Hold.Containers[0].samples)
+	}
 	must(t, p.ctx.Err())
 	r.save(t, dir)
+}
+
+// lock makes the database wait, and returns when that time is over.
+func (s *stallSite) lock(p *proof, length time.Duration) {
+	began := time.Now()
+	p.t.Logf("%s %s: the stall begins", began.Format(time.TimeOnly), s.name)
+	inDatabase := []string{"-n", s.database.namespace, "exec", s.app.Database + "-0", "--"}
+	p.cluster.Kubectl(p.t, slices.Concat(inDatabase, s.app.Stall(length))...)
+	p.wait(time.Until(began.Add(length)))
 }
 
 // awaitReadyOrKilled does not fail for values with which the Pod can't start: that is a result.

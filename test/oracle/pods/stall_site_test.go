@@ -95,13 +95,18 @@ func addCertificate(p *proof, pod *core.PodSpec) {
 	c.Args = append(c.Args, "--ssl-cert=/tls/tls.crt", "--ssl-key=/tls/tls.key")
 }
 
+// seedCPURequest is small, so that a database can be filled on a node that tested services have nearly taken up.
+const seedCPURequest scenarios.MilliCPU = 10
+
 // seed runs the application once, beside its database.
 func (s *stallSite) seed(p *proof) {
 	script := appsFolder + s.name + "/seed.sh"
 	if _, err := os.Stat(filepath.Join(top, script)); err != nil {
 		return
 	}
-	s.deploy(p, nil, "")
+	small := scenarios.Resources{CPURequest: seedCPURequest, MemoryRequest: 256 * scenarios.MiB,
+		MemoryLimit: 2 * scenarios.GiB}
+	s.deploy(p, trial.Settings{{Container: s.name, Resources: small}}, "")
 	s.awaitReady(p)
 	seed := exec.CommandContext(p.ctx, script)
 	seed.Dir, seed.Env = top, append(p.cluster.Environment(), "NAMESPACE="+p.namespace)
@@ -192,7 +197,7 @@ func (s *stallSite) visited(t *testing.T) *proof {
 	p.cluster.Kubectl(t, "-n", p.namespace, "create", "rolebinding", developer,
 		"--clusterrole=edit", "--user="+developer)
 	s.deploy(p, nil, "")
-	end := s.visit(p, s.awaitReady(p), 1)
+	end := s.visit(p, s.awaitReady(p), 1, nil)
 	t.Cleanup(func() { t.Logf("the visitors of the live Pod: %+v", end()) })
 	return p
 }

@@ -92,7 +92,7 @@ func proveStall(t *testing.T, start starter, s catalog.Stalled) {
 	sides := []stallSide{{step: stallStep(oldValues)}}
 	for _, w := range tuneWays() {
 		if tuned := site.result(t, w.step()); tuned != nil {
-			sides = append(sides, stallSide{stallStep(w.name), tuned.Result.Settings})
+			sides = append(sides, stallSide{step: stallStep(w.name), settings: tuned.Result.Settings})
 		}
 	}
 	site.stallIfDue(t, sides)

@@ -50,7 +50,8 @@ func (v *visits) add(hit gateway.Hit) {
 }
 
 // visit sends visitors until end is called, which waits for the last of them. Time passes so many times slower.
-func (s *stallSite) visit(p *proof, address string, slower int) (end func() visits) {
+// If also is not nil, it gets each hit that has ended, one at a time.
+func (s *stallSite) visit(p *proof, address string, slower int, also func(gateway.Hit)) (end func() visits) {
 	ctx, stop := context.WithCancel(p.ctx)
 	app, timeout := s.app.App, gatewayTimeout*time.Duration(slower)
 	app.Rate /= float64(slower)
@@ -65,6 +66,9 @@ func (s *stallSite) visit(p *proof, address string, slower int) (end func() visi
 			counting.Lock()
 			defer counting.Unlock()
 			all.add(hit)
+			if also != nil {
+				also(hit)
+			}
 		})
 	})
 	p.t.Cleanup(stop)
