@@ -1,5 +1,5 @@
-// Command notes is a small service with a database, for docs/tutorial-kind.md. It serves notes from Redis, and keeps
-// the first PRELOAD of them in memory. "notes seed" fills the database.
+// Command notes is a small service with a database, for docs/tutorial-kind.md. It serves notes from Redis.
+// "notes seed" fills the database.
 package main
 
 import (
@@ -9,6 +9,7 @@ import (
 	"log"
 	"math/rand/v2"
 	"net/http"
+	_ "net/http/pprof" // with a heap profile, Plimsoll can name the line that leaks
 	"os"
 	"strconv"
 	"strings"
@@ -38,18 +39,7 @@ func run(ctx context.Context) error {
 	if len(os.Args) > 1 && os.Args[1] == "seed" {
 		return seed(ctx, db)
 	}
-	count, err := strconv.Atoi(os.Getenv("PRELOAD"))
-	if err != nil {
-		return fmt.Errorf("PRELOAD: %w", err)
-	}
-	s := service{db: db}
-	for id := range min(count, allNotes) {
-		note, err := db.Get(ctx, keyOf(id)).Result()
-		if err != nil {
-			return fmt.Errorf("preload note %d: %w", id, err)
-		}
-		s.preloaded = append(s.preloaded, note)
-	}
+	s := &service{db: db}
 	http.HandleFunc("GET /healthz", func(http.ResponseWriter, *http.Request) {})
 	http.HandleFunc("GET /note", s.randomNote)
 	server := http.Server{Addr: ":8080", ReadHeaderTimeout: time.Minute}
@@ -72,25 +62,16 @@ func seed(ctx context.Context, db *redis.Client) error {
 
 // service answers the HTTP requests.
 type service struct {
-	db        *redis.Client
-	preloaded []string
+	db *redis.Client
 }
 
 // randomNote answers with any note, and counts that view in the database.
-func (s service) randomNote(w http.ResponseWriter, r *http.Request) {
+func (s *service) randomNote(w http.ResponseWriter, r *http.Request) {
 	id := rand.IntN(allNotes)
-	note, err := s.note(r.Context(), id)
+	note, err := s.db.Get(r.Context(), keyOf(id)).Result()
 	if err = errors.Join(err, s.db.Incr(r.Context(), "views").Err()); err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}
 	_, _ = fmt.Fprintln(w, note) // it fails only if the client has gone
-}
-
-// note returns a note from memory, or else from the database.
-func (s service) note(ctx context.Context, id int) (string, error) {
-	if id < len(s.preloaded) {
-		return s.preloaded[id], nil
-	}
-	return s.db.Get(ctx, keyOf(id)).Result()
 }

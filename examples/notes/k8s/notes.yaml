@@ -14,7 +14,6 @@ spec:
           image: notes:1
           env:
             - {name: DATABASE_URL, value: "redis://db:6379"}
-            - {name: PRELOAD, value: "1000"}
           ports:
             - containerPort: 8080
           readinessProbe:
