@@ -78,6 +78,18 @@ func TestFlagsOfRecipesExist(t *testing.T) {
 	}
 }
 
+// The tutorial on kind runs rarely, so this test finds a change of its service that breaks the diff of its release.
+func TestTheTutorialsReleaseBuilds(t *testing.T) {
+	const script = `cp "$0"/examples/notes/main.go "$0"/go.mod "$0"/go.sum .
+git apply "$0"/examples/notes/release.diff
+CGO_ENABLED=0 go build -trimpath -o notes`
+	build := exec.CommandContext(t.Context(), "sh", "-ec", script, repository(t))
+	build.Dir = t.TempDir()
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+}
+
 // succeeding returns a typist for pages on which each command ends with exit code 0.
 func (r *reader) succeeding(t *testing.T, env []string) typist {
 	return func(line string) string { return r.mustType(t, line, env, 0) }
