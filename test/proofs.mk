@@ -197,8 +197,8 @@ stall: ## Values: memory limits survive a stalled database; SERVICES=a,b; VM=1: 
 
 # Steps that have ended are kept in STATE/SERVICE: remove a folder to run its step again. All tunes run first,
 # LANES (1) at a time. Then HELD_LANES (as LANES) deployed services at a time get visitors for HOLD (20m), and a lock.
-TEN_SERVICES = stock,cranes,wordpress,tracker,django,php-fpm,redmine,mediawiki,redis-commander,uwsgi
-NEW = $(or $(SERVICES),$(TEN_SERVICES))
+NEW_SERVICES = stock,cranes,wordpress,tracker,django,php-fpm,redmine,mediawiki,redis-commander,uwsgi,miniflux,minion
+NEW = $(or $(SERVICES),$(NEW_SERVICES))
 first-limits: ## Values: a new service's requests fit, and it survives locked tables; SERVICES=a,b; hours
 	@$(call install_apps,mariadb postgresql redis $(subst $(comma), ,$(NEW)))
 	$(prove) -timeout 12h -run TestFirstLimits ./test/oracle/pods -args -stall=30s -services='$(NEW)' \

@@ -58,7 +58,14 @@ func AllNew() []Stalled {
 			all = append(all, s)
 		}
 	}
-	return all
+	return append(all,
+		Stalled{Kind: "Go", Table: "entries", App: App{
+			Name: "miniflux", Database: "postgresql", Rate: 15, routes: []route{{1, "/share/crane{100}"}},
+		}},
+		Stalled{Kind: "a fixed pool, in Perl", Table: "minion_jobs", App: App{
+			Name: "minion", Database: "postgresql", Rate: 5, routes: []route{{1, "/minion/jobs?offset={190}"}},
+		}},
+	)
 }
 
 // holdsMemory returns a server of php-fpm/page.php, which holds 5 MB while it asks Redis.

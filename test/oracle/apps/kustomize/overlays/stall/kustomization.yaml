@@ -7,6 +7,8 @@ resources:
   - cranes.yaml
   - django.yaml
   - lighttpd.yaml
+  - miniflux.yaml
+  - minion.yaml
   - php-fpm.yaml
   - redis.yaml
   - redis-commander.yaml

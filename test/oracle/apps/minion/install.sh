@@ -1,0 +1,3 @@
+#!/bin/sh
+set -eu
+test/oracle/services/quiet-install.sh mojo libminion-perl libmojo-pg-perl
