@@ -111,8 +111,8 @@ func (c container) testedHeapNeeds(others []need) []need {
 }
 
 // roomBesideFixedHeap returns the lowest memory limit of which a fixed heap takes so small a share that neither compat
-// nor apply objects to the limit. That share is a rule of thumb, so it raises only a limit that is new or rises anyway.
-// The function returns the zero value if limitSoFar is already high enough.
+// nor apply objects to the limit. That share is a rule of thumb, so the diff for a failed check raises no limit for that
+// share alone. The function returns the zero value if limitSoFar is already high enough.
 func (c container) roomBesideFixedHeap(limitSoFar int64) need {
 	heap := c.Ceiling(limitSoFar)
 	limit := min(c.roundUp(heap/runtimes.MaxHeapShare), c.Max)
@@ -121,7 +121,7 @@ func (c container) roomBesideFixedHeap(limitSoFar int64) need {
 	}
 	why := fmt.Sprintf("a heap of %s (%s) should take at most %.0f%% of the limit",
 		c.text(heap), c.Heap.Source, 100*runtimes.MaxHeapShare)
-	if today := c.todaysLimit(); limitSoFar <= today && today < limit {
+	if today := c.todaysLimit(); c.goal.FollowsCheck && limitSoFar <= today && today < limit {
 		return aboveToday(why)
 	}
 	return exactly(trial.FromHeap, limit, "%s", why)
@@ -152,14 +152,24 @@ func (c container) heapForTestedData() need {
 // roomForFullHeap returns the lowest memory limit that has room for a full heap, for the memory outside the heap plus
 // headroom, and for program files and caches.
 func (c container) roomForFullHeap(limitSoFar int64) need {
-	configured, _ := c.configured()
+	configured, names := c.configured()
 	rest := c.besideHeap()*(1+c.headroom) + c.Files + configured
 	limit := c.limitWithRoomForHeap(0, rest)
 	if higher := c.limitWithRoomForHeap(limitSoFar, rest); higher > limitSoFar {
 		limit = higher
 	}
-	return exactly(trial.FromHeap, limit, "a full heap of %s (%s), and %s beside it%s",
-		c.text(c.Ceiling(limit)), c.Heap.Source, c.text(c.besideHeap()+configured), c.headroomAndFilesText())
+	margins := c.headroomAndFilesText()
+	if configured > 0 {
+		margins += ", and " + names
+	}
+	return exactly(trial.FromHeap, limit, "it used %s beside its heap%s%s",
+		c.text(c.besideHeap()), margins, c.fullHeapText(limit))
+}
+
+// fullHeapText returns words such as ", and a full heap of 256Mi (-Xmx256m)". They end a reason, because a percentage
+// applies to all that stands before it, and a heap gets no headroom.
+func (c container) fullHeapText(limit int64) string {
+	return fmt.Sprintf(", and a full heap of %s (%s)", c.text(c.Ceiling(limit)), c.Heap.Source)
 }
 
 // untestedHeapNeed returns a minimum for the memory limit of a container that had no load test: room for a full heap
@@ -175,8 +185,11 @@ func (c container) untestedHeapNeed(others []need) need {
 	}
 	held := float64(c.mostUsed().Amount)
 	withRoom := c.limitWithRoomForHeap(limit, held*(1+c.headroom))
-	why := fmt.Sprintf("a full heap (%s), and up to %s beside it", c.Heap.Source, c.text(held))
-	return c.upToTodaysLimit(float64(withRoom), why, plus(c.headroom))
+	why := fmt.Sprintf("it may use %s beside its heap", c.text(held))
+	if withRoom == limit { // the other needs decide, and the sum would not give that amount
+		withRoom = c.limitWithRoomForHeap(0, held*(1+c.headroom))
+	}
+	return c.upToTodaysLimit(float64(withRoom), why, plus(c.headroom)+c.fullHeapText(withRoom))
 }
 
 // heapForProductionsData returns the lowest memory limit at which the runtime gets a heap large enough for the data of
@@ -213,6 +226,6 @@ func (c container) roomBesideProductionsHeap(limitSoFar int64) need {
 	if limit <= limitSoFar {
 		return need{}
 	}
-	why := fmt.Sprintf("%s used %s beside a heap that may fill", beside.Source, c.text(float64(beside.Amount)))
-	return c.upToTodaysLimit(float64(limit), why, plus(headroom))
+	why := fmt.Sprintf("%s used %s beside its heap", beside.Source, c.text(float64(beside.Amount)))
+	return c.upToTodaysLimit(float64(limit), why, plus(headroom)+c.fullHeapText(limit))
 }

@@ -17,12 +17,15 @@ func TestALimitForALargeFixedHeapGetsNoWarning(t *testing.T) {
 		want   int64
 		warned bool
 	}{
-		"a first limit":            {today: 0, want: 2410},
-		"a limit that rises":       {today: 1024, want: 2410},
-		"a limit that falls":       {today: 4000, want: 2410},
-		"a limit that fits, stays": {today: 2300, want: 2300, warned: true},
+		"a first limit":          {today: 0, want: 2410},
+		"a limit that rises":     {today: 1024, want: 2410},
+		"a limit that falls":     {today: 4000, want: 2410},
+		"a limit that would fit": {today: 2300, want: 2410},
+		"the diff of a check":    {today: 2300, want: 2300, warned: true},
 	} {
-		limit := Size(having(scenarios.LowestLimit, 0, c.today), evidence).Limit
+		goal := having(scenarios.LowestLimit, 0, c.today)
+		goal.FollowsCheck = c.warned
+		limit := Size(goal, evidence).Limit
 		if limit.Amount < c.want*mi || limit.Amount > (c.want+10)*mi {
 			t.Errorf("%s: %dMi (%s), want %dMi", name, limit.Amount/mi, limit.Why(), c.want)
 		}

@@ -184,8 +184,8 @@ func (c container) nearlyFull() need {
 		return need{}
 	}
 	limit := c.limitWithRoomForHeap(c.todaysLimit(), f.held*(1+headroom))
-	return c.roundedUp(trial.FromProduction, float64(limit), "nearly full: %s used %s beside a full heap%s",
-		c.Production.Unreclaimable.Source, c.text(f.held), plus(headroom))
+	return c.roundedUp(trial.FromProduction, float64(limit), "nearly full: %s used %s beside its heap%s%s",
+		c.Production.Unreclaimable.Source, c.text(f.held), plus(headroom), c.fullHeapText(limit))
 }
 
 // unreclaimableText returns the sentence that names the memory which can't be reclaimed.

@@ -119,7 +119,7 @@ func (c container) limitForStall() need {
 		return needed
 	}
 	return c.roundedUp(trial.FromPileUp, c.heldBeforeStall()+firstRoom+c.Files+c.Shared,
-		"%s, and %s for a stall", c.text(c.heldBeforeStall()), c.text(firstRoom))
+		"%s, and %s for a stall%s", c.text(c.heldBeforeStall()), c.text(firstRoom), c.filesText()+c.workersText())
 }
 
 // stepAboveStall returns a limit above the highest that has failed in a stall, or the zero value if none has failed.
@@ -143,7 +143,7 @@ func (c container) limitAfter(s Survival) need {
 	added := max(s.Held-usual, 0)
 	peak := max(s.Held, c.heldBeforeStall()+added)
 	why := "it held " + c.text(s.Held) + " in a stall"
-	if peak > Noise*s.Held {
+	if c.text(peak) != c.text(s.Held) {
 		why = "a stall adds " + c.text(added) + " to its " + c.text(c.heldBeforeStall())
 	}
 	spared := c.sparedIn(s)
@@ -158,8 +158,9 @@ func (c container) limitAfter(s Survival) need {
 		return need{}
 	}
 	rest := c.besideHeap() + added + spared
-	return exactly(trial.FromPileUp, c.limitWithRoomForHeap(0, rest*(1+c.headroom)+c.Files),
-		"a full heap, and %s beside it in a stall%s", c.text(rest), c.headroomAndFilesText())
+	limit := c.limitWithRoomForHeap(0, rest*(1+c.headroom)+c.Files)
+	return exactly(trial.FromPileUp, limit, "it needs %s beside its heap in a stall%s%s",
+		c.text(rest), c.headroomAndFilesText(), c.fullHeapText(limit))
 }
 
 // sparedIn returns how much more memory the container might have taken after a stall, if its dependencies had got the
@@ -200,7 +201,7 @@ func (c container) mostInStall() (most float64) {
 func (c container) limitForUntestedStall() need {
 	held := c.heldBeforeStall()
 	return c.roundedUp(trial.FromPileUp, held+max(held, wideMargin)+c.Files+c.Shared,
-		"%s, and %s for a stall", c.text(held), c.text(max(held, wideMargin)))
+		"%s, and %s for a stall%s", c.text(held), c.text(max(held, wideMargin)), c.filesText()+c.workersText())
 }
 
 // heldBeforeStall returns how many bytes the container holds while its dependencies answer normally: the larger of its

@@ -57,11 +57,12 @@ func (c container) marginsText() string { return c.headroomAndFilesText() + c.wo
 
 // headroomAndFilesText returns words such as ", plus 20%, and 25Mi for program files".
 func (c container) headroomAndFilesText() string {
-	text := ", plus " + units.Percent(c.headroom)
-	if c.Files > 0 {
-		text += ", and " + c.text(c.Files) + " for program files"
-	}
-	return text
+	return ", plus " + units.Percent(c.headroom) + c.filesText()
+}
+
+// filesText returns the words for the program files that the container was not charged for, or "" if there are none.
+func (c container) filesText() string {
+	return when(c.Files > 0, ", and "+c.text(c.Files)+" for program files")
 }
 
 // workersText returns the words for the memory that forked workers will copy, or "" if they share none.
