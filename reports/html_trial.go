@@ -59,8 +59,12 @@ func newTrialView(r Run, t trial.Trial) (trialView, error) {
 		Margins: marginViews(t.Verdict), Figures: trialFigures(r, t), Uses: uses(o), Kills: killViews(t),
 	}
 	for _, d := range o.Invalid {
-		if d.Kind != trial.LittleCPU { // the verdict tells if it mattered
+		switch {
+		case d.Kind == trial.LittleCPU: // the verdict tells if it mattered
+		case t.Verdict.Judgement == trial.Inconclusive:
 			v.Doubts = append(v.Doubts, d.Text)
+		default:
+			v.Notes = append(v.Notes, "This has not changed the verdict: "+d.Text)
 		}
 	}
 	kills := []trial.Mode{trial.OOM, trial.OOMStart, trial.ChildOOM, trial.Crashed, trial.Liveness}
