@@ -61,7 +61,7 @@ func Answers(r Run) []Answer {
 					a.RestsOn = basisOf(e, setting)
 				}
 				if setting == "limit" {
-					a.Searched, a.kept = r.Goal.Derives(limit), e.Warm != nil
+					a.Searched, a.kept = r.Goal.Derives(limit), e.Warm != nil && e.Need == 0
 					a.Below, a.Soak, a.Reason = e.Below, e.Soak, e.LimitReason
 					if e.Need > 0 {
 						a.Need = &e.Need

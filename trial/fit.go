@@ -134,3 +134,13 @@ func (g Goal) Timed(step Step) Step {
 	}
 	return step
 }
+
+// OnWarmReplicas returns the step for replicas that have just had another trial. An open warm-up then only has to open
+// the connections.
+func (g Goal) OnWarmReplicas(step Step) Step {
+	step.Fresh = false
+	if l := step.Lengths; l != nil {
+		step.Lengths = &Lengths{Warmup: min(l.Warmup, max(leastWarmup, g.LeastWarmup)), Window: l.Window}
+	}
+	return step
+}

@@ -22,7 +22,8 @@ type proofs struct {
 	stuck bool
 }
 
-// proofsOf a goal lack their settings. The scenarios come before the soak: they are short, and the heaviest is the likeliest to ask for more.
+// proofsOf a goal lack their settings. The scenarios and the burst come before the soak: they are short, and the
+// heaviest is the likeliest to ask for more.
 func proofsOf(g trial.Goal) (before, after []trial.Step) {
 	for _, scenario := range g.Further() {
 		before = append(before, trial.Step{Purpose: trial.Shape, Scenario: scenario.Name, Reason: "scenario " + scenario.Name})
@@ -34,7 +35,9 @@ func proofsOf(g trial.Goal) (before, after []trial.Step) {
 		before = append(before, trial.Step{Purpose: trial.Shape, Scenario: g.Tuning.Probe, Reason: "scenario " + g.Tuning.Probe})
 	}
 	if rate := g.Scenario(g.Tuning.Confirm).PeakRate(); g.Shaped && rate > 0 {
-		after = append(after, trial.Step{Purpose: trial.Burst, Scenario: g.Tuning.Probe, Rate: rate, Reason: "does it recover from a burst? One"})
+		burst := trial.Step{Purpose: trial.Burst, Scenario: g.Tuning.Probe, Rate: rate}
+		burst.Reason = "does it recover from a burst? One"
+		before = append(before, burst)
 	}
 	return before, after
 }
@@ -44,7 +47,7 @@ func proofsOf(g trial.Goal) (before, after []trial.Step) {
 func (s *search) confirm() trial.Step {
 	before, after := proofsOf(s.goal)
 	if !s.tightensALimit() { // a burst would show only what today's Pods do too
-		after = slices.DeleteFunc(after, func(step trial.Step) bool { return step.Purpose == trial.Burst })
+		before = slices.DeleteFunc(before, func(step trial.Step) bool { return step.Purpose == trial.Burst })
 	}
 	if s.goal.Tuning.Probe == s.goal.Tuning.Confirm && slices.ContainsFunc(s.limits, func(l limit) bool { return l.fills && l.facts.Heap != nil }) {
 		before = append(before, trial.Step{Purpose: trial.Shape, Scenario: s.goal.Tuning.Probe, Reason: "scenario " + s.goal.Tuning.Probe + " with a full heap"})
@@ -120,6 +123,23 @@ func (s *search) unproven(steps []trial.Step) (trial.Step, bool) {
 		return step, true
 	}
 	return trial.Step{}, false
+}
+
+// onLastReplicas lets a burst or a further scenario use the replicas and the warm-up of the scenario that has just
+// passed at the same limits. The short scenario and the soak get new replicas, because they also test the start.
+func (s *search) onLastReplicas(step trial.Step) trial.Step {
+	last := s.last()
+	mayShare := step.Purpose == trial.Burst || (step.Purpose == trial.Shape && step.Scenario != s.goal.Tuning.Probe)
+	if !mayShare || s.together || len(s.trials) == s.goal.ResumedAt {
+		return step
+	}
+	hasPassed := last.Step.Purpose == trial.Shape && last.Verdict.Judgement == trial.Pass
+	if !hasPassed || !s.sameLimits(last.Step.Settings, step.Settings) ||
+		!slices.Equal(last.Step.FullHeaps, step.FullHeaps) {
+		return step
+	}
+	step.Settings = last.Step.Settings // other requests would take new replicas
+	return s.goal.OnWarmReplicas(step)
 }
 
 // passed returns the last trial with the load and the limits of step, if it passed.

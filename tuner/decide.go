@@ -52,7 +52,7 @@ func (s *search) decide() trial.Step {
 	step := s.settling(s.goal.Timed(s.next()))
 	step.FullHeaps, step.CollectedHeaps, step.TightHeaps = s.fullHeaps(step), s.collectedHeaps(step), nil
 	step.Settings = s.goal.Allowed(step.Settings)
-	return step
+	return s.onLastReplicas(step)
 }
 
 const (
@@ -110,6 +110,9 @@ func (s *search) toTry(l *limit) int64 {
 	value := l.next(fineRatio)
 	if s.together {
 		value = l.next(coarseRatio)
+	}
+	if l.isFree {
+		value = l.nextFree()
 	}
 	switch decides := l.sizes.Tested.Floors[0].Source; {
 	case l.warm:

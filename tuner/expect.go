@@ -40,7 +40,7 @@ func expectedProbes(g trial.Goal) (n int) {
 	for _, l := range g.Limits {
 		switch {
 		case policy.IsWarm(g, l.Limit), policy.LimitStays(g, policy.Evidence{Searched: l}):
-		case l.Resource == trial.Memory:
+		case l.Resource == trial.Memory, policy.CPULimitCostsNothing(g, l.Limit):
 			n++
 		default:
 			n += 4

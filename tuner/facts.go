@@ -28,6 +28,9 @@ type limit struct {
 func (s *search) newLimit(searched trial.Searched) limit {
 	l := limit{bracket: newBracket(searched, s.goal.Steps, s.firstPass), warm: policy.IsWarm(s.goal, searched.Limit)}
 	l.facts.Searched = searched
+	if policy.CPULimitCostsNothing(s.goal, searched.Limit) {
+		l.widen(s.firstPass)
+	}
 	if l.Resource == trial.Memory {
 		l.facts.Shared = sharedOf(s.firstPass, l.Container)
 		l.facts.Production = policy.ProductionOf(l.Limit, s.liveUses(l.Limit))

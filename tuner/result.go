@@ -188,9 +188,11 @@ func (s *search) evidence(l *limit, printed trial.Settings) trial.Evidence {
 		LimitReason: v.Limit.Why(), Files: int64(l.facts.Files)}
 	e.RequestReason = l.Resource.Text(e.Request) + ": " + v.Request.Why()
 	s.addSafeLimit(l, &e)
+	if policy.FollowsUsage(s.goal, l.Limit) {
+		e.Warm = l.facts.Warm
+	}
 	switch {
 	case l.warm:
-		e.Warm = l.facts.Warm
 	case l.facts.LiveData.Amount > 0 && e.Recommended > 0:
 		e.Need = l.roundUp(l.facts.Ceiling(e.Recommended) + l.facts.Rest.Amount)
 	case l.high >= l.ample:

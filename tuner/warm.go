@@ -9,7 +9,7 @@ import (
 )
 
 func (s *search) isWarm(container string) bool {
-	return policy.IsWarm(s.goal, trial.Limit{Container: container, Resource: trial.CPU})
+	return policy.FollowsUsage(s.goal, trial.Limit{Container: container, Resource: trial.CPU})
 }
 
 // warmest is the soak that showed the plateau, because a later one is too short to warm up. Without one it is the last soak that passed,
@@ -45,7 +45,7 @@ func (s *search) coldUses(printed trial.Settings) (all []trial.ColdUse) {
 			cold.Starting, cold.Ready = start.Starting, start.Ready
 		}
 		switch request, less := printed.Request(b.Limit), scenarios.MilliCPU(policy.WarmRequest(s.goal, b.facts)); {
-		case b.warm:
+		case s.isWarm(b.Container):
 			cold.Boost = cold.BoostFor(scenarios.MilliCPU(request).Cores())
 		case cold.WarmAfter > 0 && float64(request) > worthBoosting*float64(less): // otherwise it is not the start that needs the request
 			if cold.Boost = cold.BoostFor(less.Cores()); cold.Boost != nil {

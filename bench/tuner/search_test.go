@@ -12,7 +12,7 @@ func TestSearchesAreShortAndTheirValuesPass(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s := summarise(endings); s.services < 50 || s.none > 0 || s.trialsPerLimit > 4.5 || s.kills > 1 || s.pass < 0.99 {
+	if s := summarise(endings); s.services < 50 || s.none > 0 || s.trialsPerLimit > 4.6 || s.kills > 1 || s.pass < 0.99 {
 		t.Errorf("%+v", s)
 	}
 }

@@ -2,19 +2,19 @@
 <testsuites name="plimsoll harbour" tests="38" failures="4" skipped="3" time="700.000">
   <testsuite name="plimsoll harbour outcome" tests="5" failures="0" skipped="0" time="700.000" timestamp="2026-03-14T09:26:53">
     <testcase classname="plimsoll.harbour" name="outcome" time="0.000">
-      <system-out>every scenario passed at exactly these limits, on fresh replicas; the soak is trial 10; memory was watched for only 1 min 30 s, so slower growth is not ruled out</system-out>
+      <system-out>every scenario passed at exactly these limits, on fresh replicas; the soak is trial 11; memory was watched for only 1 min 30 s, so slower growth is not ruled out</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.slo" name="p99 &lt; 200ms" time="93.000">
-      <system-out>102 ms, allowed 200 ms (trial 10)</system-out>
+      <system-out>101 ms, allowed 200 ms (trial 11)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.slo" name="errors &lt; 0.1%" time="93.000">
-      <system-out>0%, allowed 0.1% (trial 10)</system-out>
+      <system-out>0%, allowed 0.1% (trial 11)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.slo" name="oom_kills &lt;= 0" time="93.000">
-      <system-out>0, allowed 0 (trial 10)</system-out>
+      <system-out>0, allowed 0 (trial 11)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.slo" name="restarts &lt;= 0" time="93.000">
-      <system-out>0, allowed 0 (trial 10)</system-out>
+      <system-out>0, allowed 0 (trial 11)</system-out>
     </testcase>
   </testsuite>
   <testsuite name="plimsoll harbour trials" tests="11" failures="0" skipped="1" time="700.000" timestamp="2026-03-14T09:26:53">
@@ -46,11 +46,11 @@
     <testcase classname="plimsoll.harbour.trials" name="trial 9: scenario ramp" time="63.000">
       <system-out>passed: every SLO met; p99 98 ms (SLO 200 ms)</system-out>
     </testcase>
-    <testcase classname="plimsoll.harbour.trials" name="trial 10: confirming soak" time="93.000">
-      <system-out>passed: every SLO met; p99 102 ms (SLO 200 ms); too short to rule out a memory leak of app: soak for 5 minutes or more</system-out>
-    </testcase>
-    <testcase classname="plimsoll.harbour.trials" name="trial 11: burst" time="63.000">
+    <testcase classname="plimsoll.harbour.trials" name="trial 10: burst" time="63.000">
       <system-out>passed: it recovered at once after a burst of 400/s for 5 s</system-out>
+    </testcase>
+    <testcase classname="plimsoll.harbour.trials" name="trial 11: confirming soak" time="93.000">
+      <system-out>passed: every SLO met; p99 101 ms (SLO 200 ms); too short to rule out a memory leak of app: soak for 5 minutes or more</system-out>
     </testcase>
   </testsuite>
   <testsuite name="plimsoll harbour compat" tests="22" failures="4" skipped="2" time="700.000" timestamp="2026-03-14T09:26:53">

@@ -2,7 +2,7 @@
 <testsuites name="plimsoll harbour&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d" tests="16" failures="0" skipped="7" time="315.000">
   <testsuite name="plimsoll harbour&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d outcome" tests="11" failures="0" skipped="6" time="315.000" timestamp="2026-03-14T09:26:53">
     <testcase classname="plimsoll.harbour&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d" name="outcome" time="0.000">
-      <system-out>every scenario passed at exactly these limits, on fresh replicas; the soak is trial 10; memory was watched for only 1 min 30 s, so slower growth is not ruled out&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d</system-out>
+      <system-out>every scenario passed at exactly these limits, on fresh replicas; the soak is trial 11; memory was watched for only 1 min 30 s, so slower growth is not ruled out&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d.slo" name="p99 &lt; 200ms&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d" time="63.000">
       <system-out>144 ms, allowed 200 ms (trial 3)</system-out>

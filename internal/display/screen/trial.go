@@ -262,7 +262,7 @@ func (m Trials) found() []string {
 	for _, e := range tuner.Abandon(m.Goal, m.Ended, "").Result.Evidence {
 		text := reports.Clean(e.Limit.String()) + " "
 		switch {
-		case e.Warm != nil:
+		case e.Warm != nil && e.Need == 0:
 			continue // it is not searched
 		case e.Need > 0 && e.Passed == 0:
 			text += "needs about " + e.Resource.Text(e.Need)

@@ -95,12 +95,11 @@ func (g Goal) isAnswered(trials []trial.Trial) bool {
 // forShortTrial completes the step of the short scenario, which follows the trials. Replicas that have had the soak are
 // warm already.
 func (g Goal) forShortTrial(step trial.Step, trials []trial.Trial) trial.Step {
-	const openingConnections = 3 * time.Second
 	if g.fillsHeapsInShortTrial(trials) {
 		step = g.withFullHeaps(step)
 	}
-	if !step.Fresh && step.Lengths != nil {
-		step.Lengths.Warmup = min(step.Lengths.Warmup, max(openingConnections, g.LeastWarmup))
+	if !step.Fresh {
+		return g.OnWarmReplicas(step)
 	}
 	return step
 }

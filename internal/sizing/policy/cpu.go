@@ -32,8 +32,11 @@ func (c container) cpuSizes() Sizes {
 		return Sizes{Request: c.cpuRequestFromUsage(cmp.Or(limit.Amount, int64(c.goal.DefaultCPULimit))), Limit: limit}
 	case c.goal.Reserved.Fargate:
 		return c.equalCPUSizes("the same as the limit: " + onFargate)
-	case IsWarm(c.goal, c.Limit):
+	case FollowsUsage(c.goal, c.Limit):
 		limit := c.burstLimit(c.Need.Amount * (1 + c.headroom))
+		if GetsFirstCPULimit(c.goal, c.Limit) && !c.staysWithoutCPULimit() {
+			limit = c.testedCPU(cpuRequestAndLimit)
+		}
 		return Sizes{Request: c.cpuRequestFromUsage(limit.Amount), Limit: limit, Tested: limit}
 	case NeedsQuota(c.goal, c.Container) || c.staysWithoutCPULimit():
 		tested := c.withoutOwner().testedCPU(cpuRequest)
@@ -68,7 +71,9 @@ func (c container) testedCPU(s setting) Value {
 	if c.Earlier == 0 {
 		passed = c.roundedUp(trial.FromTest, c.Need.Amount*(1+c.headroom), "%s%s", c.needText(), c.marginsText())
 	}
-	failures := slices.DeleteFunc(slices.Clone(c.Failures), func(f Failure) bool { return f.AboveRequest })
+	failures := slices.DeleteFunc(slices.Clone(c.Failures), func(f Failure) bool {
+		return f.AboveRequest && !GetsFirstCPULimit(c.goal, c.Limit)
+	})
 	needs := slices.Concat([]need{passed}, c.stepsAboveFailures(failures), c.productionsCPUNeeds())
 	return c.decide(s, needs, c.testedCPUBounds())
 }
@@ -121,7 +126,7 @@ func (c container) productionsCPUNeeds() []need {
 func (c container) loadThatHPAAllows() need {
 	aim := c.Production.HPAAim
 	peakIsRecorded := aim.Covers >= EnoughPast
-	testShowsPeak := c.Warm != nil && IsWarm(c.goal, c.Limit)
+	testShowsPeak := c.Warm != nil && FollowsUsage(c.goal, c.Limit)
 	if !aim.isKnown() || (testShowsPeak && !peakIsRecorded) {
 		return need{}
 	}

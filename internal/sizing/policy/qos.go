@@ -45,8 +45,11 @@ func cpuMayBurst(g trial.Goal, container string) bool {
 		return false
 	}
 	c, _ := g.Before.Of(container)
-	burstsToday := c.CPURequest > 0 && (c.CPULimit == 0 || c.CPULimit > c.CPURequest)
-	return g.Tuning.QoS == scenarios.NoCPULimit || (g.Tuning.QoS == scenarios.Keep && burstsToday)
+	bursts := c.CPULimit == 0 || c.CPULimit > c.CPURequest
+	if c.CPURequest == 0 {
+		bursts = g.Tuning.CPURequest == scenarios.WarmUsage
+	}
+	return g.Tuning.QoS == scenarios.NoCPULimit || (g.Tuning.QoS == scenarios.Keep && bursts)
 }
 
 // NeedsQuota reports whether the trials have to set a CPU limit (a CFS quota) in order to find the CPU request of a
@@ -56,18 +59,37 @@ func NeedsQuota(g trial.Goal, container string) bool {
 	return cpuMayBurst(g, container) && g.Tuning.CPURequest != scenarios.WarmUsage
 }
 
-// IsWarm reports whether l names the CPU of a container whose request is computed from its usage after the warm-up. It
-// returns false for memory, and if the CPU request has to be found by load tests under different CPU limits.
-func IsWarm(g trial.Goal, l trial.Limit) bool {
+// FollowsUsage reports whether l names the CPU of a container whose request is computed from its usage after the
+// warm-up. It returns false for memory, and if the CPU request has to be found by load tests under CPU limits.
+func FollowsUsage(g trial.Goal, l trial.Limit) bool {
 	return l.Resource == trial.CPU && cpuMayBurst(g, l.Container) && !NeedsQuota(g, l.Container)
+}
+
+// GetsFirstCPULimit reports whether the trials search a CPU limit above a request that follows the usage. They do so
+// for a container that has neither value today.
+func GetsFirstCPULimit(g trial.Goal, l trial.Limit) bool {
+	hasValues := g.Before.Request(l) > 0 || g.Before.Limit(l) > 0
+	return FollowsUsage(g, l) && g.Tuning.QoS == scenarios.Keep && !hasValues
+}
+
+// IsWarm reports whether the CPU request follows the usage, and no trial searches the CPU limit.
+func IsWarm(g trial.Goal, l trial.Limit) bool { return FollowsUsage(g, l) && !GetsFirstCPULimit(g, l) }
+
+// CPULimitCostsNothing reports whether a higher first CPU limit would leave the request as it is. A LimitRange may tie
+// the request to the limit.
+func CPULimitCostsNothing(g trial.Goal, l trial.Limit) bool {
+	isTied := slices.ContainsFunc(rangesOf(g, l), func(r trial.Range) bool { return r.MaxRatio > 0 })
+	return GetsFirstCPULimit(g, l) && !isTied
 }
 
 // CPUNeedsTest reports whether the container can't count on more CPU than it requests, so that only a load test can
 // find its CPU request. Production's history is not enough, because it shows means over minutes, and throttling happens
 // within milliseconds.
 func CPUNeedsTest(g trial.Goal, container string) bool {
-	hasLimit := g.Before.Limit(trial.Limit{Container: container, Resource: trial.CPU}) > 0
-	return IsGuaranteed(g) || NeedsQuota(g, container) || (hasLimit && !cpuMayBurst(g, container))
+	c, _ := g.Before.Of(container)
+	hasOnlyALimit := c.CPURequest == 0 && g.Tuning.QoS == scenarios.Keep
+	isCapped := c.CPULimit > 0 && (hasOnlyALimit || !cpuMayBurst(g, container))
+	return IsGuaranteed(g) || NeedsQuota(g, container) || isCapped
 }
 
 // MayRequestLess reports whether the recommended memory request of the container that l names may be lower than its
