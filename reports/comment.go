@@ -154,8 +154,8 @@ func shownInComment(r Run, all []baseline.Difference) []baseline.Difference {
 
 // mainContainer returns the container that the first finding blames, or else the first that is tuned.
 func mainContainer(r Run) string {
-	if f := r.Check.Findings; len(f) > 0 && f[0].Error && f[0].Container != "" {
-		return f[0].Container
+	if c := r.Check; c != nil && len(c.Findings) > 0 && c.Findings[0].Error && c.Findings[0].Container != "" {
+		return c.Findings[0].Container
 	}
 	if len(r.Goal.Limits) == 0 {
 		return ""

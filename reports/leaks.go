@@ -46,6 +46,11 @@ func leakLine(r Run) string {
 	case test.Untested != "":
 		return "Leaks were not tested, because " + Clean(test.Untested) + "."
 	}
+	return noLeakLine(r, test)
+}
+
+// noLeakLine returns the sentences that say how many requests a leak test has sent, and what it could have seen.
+func noLeakLine(r Run, test *trial.LeakTest) string {
 	text := fmt.Sprintf("No leak showed in %d requests", test.Hits)
 	if test.Speedup >= 1.5 {
 		text += fmt.Sprintf(", sent %.0f times as fast", test.Speedup)

@@ -19,6 +19,8 @@ func addSearch(d *document.Document, r Run) {
 	d.Why = []string{whyFound(r)}
 	if leak, leaks := result.LeakTest.Leak(); leaks {
 		d.Why = append(d.Why, Clean(leak.Where()))
+	} else if test := result.LeakTest; result.Verified && test != nil && test.Untested == "" {
+		d.Why = append(d.Why, noLeakLine(r, test))
 	}
 	d.Tables = []document.Table{changesTable(r)}
 	d.Facts = []string{Cost(r), whyDearer(r), reservedFact(r), spareCPUFact(r)}

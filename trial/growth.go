@@ -82,7 +82,7 @@ func growthOf(goal Goal, step Step, o Observation, margins []sloMargin) []Growth
 		}
 	}
 	if !step.looksForLeaks() {
-		containers(func(i int, _ ContainerUse) Growth { return judgeMemory(goal, step, o, i).growth(goal, step, o, i) })
+		containers(func(i int, _ ContainerUse) Growth { return judgeMemory(goal, step, o, i).growth(step, o, i) })
 	}
 	if goal.Scenario(step.Scenario).Kind == scenarios.Soak {
 		all = append(all, judgeTime(Growth{Metric: metric.ResponseTime}, o, -1, margins))

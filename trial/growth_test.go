@@ -67,7 +67,7 @@ func TestGrowthOfMemory(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			o := memorySoak(c.length, c.every, c.memory, c.limit)
-			g := judgeMemory(Goal{}, Step{}, o, 0).growth(Goal{}, Step{}, o, 0)
+			g := judgeMemory(Goal{}, Step{}, o, 0).growth(Step{}, o, 0)
 			t.Log(g.Trend, g.Why)
 			if g.Trend != c.trend || !strings.Contains(g.Why, c.why) {
 				t.Errorf("%s: %s; want %s: %s", g.Trend, g.Why, c.trend, c.why)
@@ -116,18 +116,53 @@ func TestASoakWaitsOnlyForGrowthThatMatters(t *testing.T) {
 		settled        bool
 	}{
 		{"noise near the request", wandering, 38, 256, false},
-		{"noise far below the request", wandering, 200, 256, true},
+		{"noise far below the request", wandering, 400, 512, true},
 		{"noise below a request that follows the limit", wandering, 256, 256, false},
-		{"a leak far below the request", line(30, 33), 200, 256, false},
+		{"growth that would reach the request", line(30, 33), 200, 256, false},
+		{"growth that would not", line(30, 33), 400, 512, true},
+		{"1Mi in the whole soak", line(30, 31), 36, 512, true},
 	} {
 		resources := scenarios.Resources{MemoryRequest: c.request * scenarios.MiB, MemoryLimit: c.limit * scenarios.MiB}
 		step := Step{Purpose: Confirm, Settle: &Settle{Most: time.Hour, Sizing: true}}
 		step.Settings = Settings{{Container: "app", Resources: resources}}
 		goal := Goal{Limits: []Searched{{Limit: Limit{"app", Memory}}}}
-		goal.Tuning.Headroom = scenarios.DefaultHeadroom()
+		goal.Tuning = scenarios.DefaultTuning()
 		soak := memorySoak(2*time.Minute, time.Second, c.memory, float64(c.limit))
 		if why, settled := GoesOn(goal, step, soak); settled != c.settled {
 			t.Errorf("%s: settled is %v: %s", c.name, settled, why)
+		}
+	}
+}
+
+func TestAForecastNamesTheRecommendedLimit(t *testing.T) {
+	limitOf := func(mib scenarios.Bytes) Settings {
+		return Settings{{Container: "app", Resources: scenarios.Resources{MemoryLimit: mib * scenarios.MiB}}}
+	}
+	const growth = "the memory of app grows by 200Mi an hour"
+	g := Growth{
+		Container: "app", PerHour: new(float64(200 * scenarios.MiB)), TimeToLimit: new(15 * time.Hour),
+		Why: growth + ", and would reach a limit of 4000Mi in 15 h",
+	}
+	for recommended, want := range map[scenarios.Bytes]string{
+		4000: g.Why,
+		1500: growth + ", and would reach a limit of 1500Mi in 2 h 30 min",
+		0:    growth,
+	} {
+		if got := g.WhyUnder(limitOf(4000), limitOf(recommended)); got != want {
+			t.Errorf("at %dMi: %q, want %q", recommended, got, want)
+		}
+	}
+}
+
+func TestAMillisecondMoreIsNoLeak(t *testing.T) {
+	for more, want := range map[time.Duration]bool{1500 * time.Microsecond: false, 15 * time.Millisecond: true} {
+		var o Observation
+		for second := range 300 {
+			median := 2*time.Millisecond + more*time.Duration(second)/300
+			o.Seconds = append(o.Seconds, Second{At: time.Duration(second) * time.Second, P50: &median})
+		}
+		if got := judgeTime(Growth{Metric: metric.ResponseTime}, o, -1, nil); (got.Trend == Grows) != want {
+			t.Errorf("%v more in five minutes: %s (%s)", more, got.Trend, got.Why)
 		}
 	}
 }

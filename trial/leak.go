@@ -91,6 +91,8 @@ func (l Leak) Clause() string {
 	}
 	ends := map[LeakKind]string{HeapLeak: "fill its heap", MemoryLeak: "reach its memory limit",
 		DescriptorLeak: "run out of descriptors"}
+	database, most := l.database()
+	ends[ConnectionLeak] = fmt.Sprintf("use up the %.0f connections that %s allows by default", most, database)
 	text := fmt.Sprintf("leaks %s (%s an hour)", amount, l.Kind.Text(l.PerHour))
 	if l.RunsOut != "" {
 		text += ", and would " + ends[l.RunsOut] + inMinutes(l.TimeToLimit)
@@ -109,8 +111,8 @@ func (k LeakKind) Text(amount float64) string {
 	return units.Memory(scenarios.Bytes(amount))
 }
 
-// asUnsettled returns the growth in the form in which a search knows it.
-func (l Leak) asUnsettled() Unsettled {
+// AsUnsettled returns the growth in the form in which a search knows it.
+func (l Leak) AsUnsettled() Unsettled {
 	u := Unsettled{Metric: metric.MemoryUse, Container: l.Container, Level: l.Level, PerHour: l.PerHour}
 	u.Steady = l.Steady
 	u.LiveData = l.Kind == HeapLeak

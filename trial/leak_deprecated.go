@@ -16,12 +16,12 @@ const LeastLeak = 30 * mebibyte
 //
 // Deprecated: Use Goal.JudgeLeaks.
 func GrowthAtEnd(goal Goal, step Step, o Observation, i int) Unsettled {
-	all := inOrderOfUrgency(goal.watch(podRun{{Step: step, Observation: o}}, nil, true))
+	all := inOrderOfUrgency((leakJudge{Goal: goal}).watch(podRun{{Step: step, Observation: o}}, nil, true))
 	w, _ := lists.Find(all, func(w watched) bool {
 		return w.known && w.Kind.IsMemory() && w.Container == o.Containers[i].Container
 	})
 	w.Steady = w.Trend == Grows
-	return w.asUnsettled()
+	return w.AsUnsettled()
 }
 
 // IsLeak reports whether u is steady growth that the user has not accepted, and that would reach the memory limit or
@@ -39,5 +39,5 @@ func (g Goal) IsLeak(u Unsettled) bool {
 // Deprecated: Use Goal.JudgeLeaks.
 func LeaksIn(goal Goal, step Step, soFar Observation) []Unsettled {
 	isNone := func(w watched) bool { return w.Trend != Grows || !step.looksForLeaks() }
-	return lists.Map(slices.DeleteFunc(goal.growthInSoak(step, soFar), isNone), watched.asUnsettled)
+	return lists.Map(slices.DeleteFunc(goal.growthInSoak(step, soFar), isNone), watched.AsUnsettled)
 }

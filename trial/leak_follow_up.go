@@ -35,7 +35,8 @@ func (g Goal) NextLeakTrial(trials, before []Trial) (Step, bool) {
 	if len(runs) == 0 || !g.MayGoOn(g.Tuning.Confirm) {
 		return Step{}, false
 	}
-	step, more := g.followUp(runs, trials, before)
+	judge := g.judgeOf(runs)
+	step, more := judge.followUp(runs, trials, before)
 	var spent time.Duration
 	var withoutLoad int
 	for _, t := range trials {
@@ -47,14 +48,14 @@ func (g Goal) NextLeakTrial(trials, before []Trial) (Step, bool) {
 		}
 	}
 	isBroken := withoutLoad > 1 || (withoutLoad > 0 && trials[len(trials)-1].Verdict.Judgement == Fail)
-	if more && spent+step.For <= longestLeakTest && !isBroken {
+	if more && spent+step.For <= longestLeakTest+judge.settledAfter && !isBroken {
 		return step, true
 	}
 	return g.trialForPlace(runs, trials, before)
 }
 
 // followUp returns the next trial while a suspicion is open, or while a leak might not have shown.
-func (g Goal) followUp(runs []podRun, trials, before []Trial) (Step, bool) {
+func (g leakJudge) followUp(runs []podRun, trials, before []Trial) (Step, bool) {
 	run := runs[len(runs)-1]
 	test := g.JudgeLeaks(trials, before, false)
 	all := g.watch(run, before, false)
@@ -68,7 +69,8 @@ func (g Goal) followUp(runs []podRun, trials, before []Trial) (Step, bool) {
 	switch {
 	case !run.isLeakTest():
 		step = g.leakTrialAt(g.speedupAfter(run, all), run[0])
-		return step, !run.wasKilled() && (isOpen || g.isFaster(step) || len(step.CollectedHeaps) > 0)
+		hasUnreadHeap := len(step.CollectedHeaps) > len(run[0].Step.CollectedHeaps)
+		return step, !run.wasKilled() && (isOpen || g.isFaster(step) || hasUnreadHeap)
 	case isFaster && all[0].ranOut:
 		step = g.leakTrialAt(hits/lifeInLeakTest.Hours()/g.hitsPerHour(run), run[0])
 		step.Reason = "it ran out at a higher rate, as a cache with a time to live may: the leak test again, more slowly"
@@ -99,9 +101,9 @@ func (g Goal) isFaster(step Step) bool { return step.Purpose == LiveData && step
 
 // mostSpeedup returns by which factor the rate may rise after the trial t. A shared dependency must not get more than
 // the user has agreed to.
-func (g Goal) mostSpeedup(t Trial) float64 {
+func (g leakJudge) mostSpeedup(t Trial) float64 {
 	switch isolated := t.Observation.Isolated; {
-	case !g.Shaped:
+	case !g.Shaped, g.settledAfter > 0: // a cache with a time to live would fill anew
 		return 1
 	case g.Tuning.Check.MaxSpeedup > 0:
 		return float64(g.Tuning.Check.MaxSpeedup)
@@ -113,7 +115,7 @@ func (g Goal) mostSpeedup(t Trial) float64 {
 
 // speedupAfter returns the factor on the rate that the soak allows: the containers get about one core or their CPU
 // limit, and what has grown steadily does not run out too soon.
-func (g Goal) speedupAfter(soak podRun, all []watched) float64 {
+func (g leakJudge) speedupAfter(soak podRun, all []watched) float64 {
 	const cheaperAtHighRates = 1.25
 	speedup := g.mostSpeedup(soak[0])
 	for _, c := range soak[0].Observation.Containers {
@@ -182,8 +184,9 @@ func (g Goal) ForVersionBefore(step Step, own []Trial) (_ Step, needed bool) {
 		return step, true
 	}
 	run := runs[len(runs)-1]
-	step.Rate = min(step.Rate, g.soakRate()*g.mostSpeedup(run.last()))
-	_, isOpen := lists.Find(g.watch(run, nil, false), func(w watched) bool {
+	judge := g.judgeOf(runs)
+	step.Rate = min(step.Rate, g.soakRate()*judge.mostSpeedup(run.last()))
+	_, isOpen := lists.Find(judge.watch(run, nil, false), func(w watched) bool {
 		return w.Trend != Flat || (!w.known && w.Kind.IsMemory())
 	})
 	return step, isOpen || !run.isLeakTest() || step.DumpsGoroutines

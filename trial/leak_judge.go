@@ -20,6 +20,8 @@ const (
 	// leastLife is the same if a container has run out of something at the rate of the soak.
 	leastLife = 100 * time.Second
 	mebibyte  = float64(scenarios.MiB)
+	// forecastHorizon is the time within which a leak has to use up its room.
+	forecastHorizon = 24 * time.Hour
 	// leastBesideGarbage is the slowest leak, in bytes an hour, that shows in memory which also holds garbage.
 	leastBesideGarbage = 200 * mebibyte
 )
@@ -50,6 +52,23 @@ type watched struct {
 	followsTime bool
 }
 
+// leakJudge is a goal, with what its soak has shown about caches.
+type leakJudge struct {
+	Goal
+	// settledAfter is how long the soak of a search has needed for its memory to settle. A leak has to outlast that
+	// time, because a cache has filled in it. It is 0 if a leak test would have waited that long anyway.
+	settledAfter time.Duration
+}
+
+// judgeOf returns the judge for the runs, which begin with a soak.
+func (g Goal) judgeOf(runs []podRun) leakJudge {
+	soak := runs[0][0]
+	if took := soak.Observation.Window; soak.Step.sizes() && soak.Observation.Settled && took > LeakAfter {
+		return leakJudge{Goal: g, settledAfter: took}
+	}
+	return leakJudge{Goal: g}
+}
+
 // JudgeLeaks returns what the trials show about leaks, beside the trials of the version before, which may be empty. If
 // isOver is true, no further trial will follow a suspicion up. A leak that one run has shown stays, and a suspicion
 // gives way only to a run that is at least as long. The result is nil without a soak.
@@ -58,10 +77,11 @@ func (g Goal) JudgeLeaks(trials, before []Trial, isOver bool) *LeakTest {
 	if len(runs) == 0 {
 		return nil
 	}
+	judge := g.judgeOf(runs)
 	test := &LeakTest{Growth: []Leak{}}
 	var all []watched
 	for i, run := range runs {
-		for _, w := range g.watch(run, before, isOver && i == len(runs)-1) {
+		for _, w := range judge.watch(run, before, isOver && i == len(runs)-1) {
 			if w.hits >= float64(test.Hits) {
 				test.Hits = int64(w.hits)
 				test.Speedup = w.hits / w.took.Hours() / g.hitsPerHour(run)
@@ -85,6 +105,7 @@ func (g Goal) JudgeLeaks(trials, before []Trial, isOver bool) *LeakTest {
 		switch {
 		case w.Trend == Grows:
 			w.Places = w.placesIn(trials, before)
+			w = w.withLimitOfDatabase(runs[0])
 			if w.hasGarbage { // nobody knows on which side of the heap it leaks
 				w.Kind = MemoryLeak
 			}
@@ -128,7 +149,7 @@ func (g Goal) hitsPerHour(run podRun) float64 {
 func (g Goal) soakRate() float64 { return g.Scenario(g.Tuning.Confirm).PeakRate() }
 
 // watch returns how everything that can run out has grown in the run.
-func (g Goal) watch(run podRun, before []Trial, isOver bool) (all []watched) {
+func (g leakJudge) watch(run podRun, before []Trial, isOver bool) (all []watched) {
 	var earlier podRun
 	for _, r := range podRunsOf(before) {
 		if r.isLeakTest() == run.isLeakTest() || (run.isLeakTest() && len(earlier) == 0) {
@@ -157,20 +178,20 @@ func (g Goal) watch(run podRun, before []Trial, isOver bool) (all []watched) {
 }
 
 // hasSeenEnough reports whether steady growth has lasted for so long that no cache explains it.
-func (g Goal) hasSeenEnough(run podRun, w watched, isOver bool) bool {
+func (g leakJudge) hasSeenEnough(run podRun, w watched, isOver bool) bool {
 	ranOut := w.ranOut || (w.Kind == ConnectionLeak && w.PerHit*w.hits > w.room/2)
 	switch {
 	case ranOut && !g.isFaster(run[0].Step):
 		return w.took >= leastLife
 	case run.isLeakTest():
-		return (w.took >= leastWatch && (ranOut || isOver)) || g.hasLasted(run, w.series)
+		return (w.took >= leastWatch+g.settledAfter && (ranOut || isOver)) || g.hasLasted(run, w.series)
 	}
 	return isOver && w.took >= LeakAfter
 }
 
 // hasLasted reports whether a run of the leak test has had all the traffic or all the time that it may get.
-func (g Goal) hasLasted(run podRun, s series) bool {
-	return s.took+leakTrial > longestRun || (s.took >= leastWatch && s.hits >= g.hitsPerHour(run))
+func (g leakJudge) hasLasted(run podRun, s series) bool {
+	return s.took+leakTrial > longestRun+g.settledAfter || (s.took >= leastWatch && s.hits >= g.hitsPerHour(run))
 }
 
 // watchOne returns how one thing has grown in the run, beyond its growth in the run of the version before, which may
@@ -188,7 +209,8 @@ func (g Goal) watchOne(run, before podRun, container string, kind LeakKind) watc
 	w.Limit = w.limit
 	w.After = w.slope.perHit
 	w.room = rules.room
-	if w.limit > 0 {
+	hasRealLimit := w.limit > 0 && (run[0].Step.Change == nil || !kind.IsMemory()) // a search may try generous memory
+	if hasRealLimit {
 		w.room = max(w.limit-w.Level+max(w.After, 0)*w.at[len(w.at)-1], rules.leastRise)
 	}
 	if w.hasGarbage = kind == NativeLeak && len(run.seriesOf(container, HeapLeak).at) == 0; w.hasGarbage {
@@ -221,7 +243,7 @@ func (g Goal) watchOne(run, before podRun, container string, kind LeakKind) watc
 	} else if w.Steady && w.PerHit < w.After && w.After > 2*max(w.least, w.slope.noise) {
 		w.Trend = Slow
 	}
-	if w.limit > 0 && w.After > 0 {
+	if hasRealLimit && w.After > 0 {
 		w.RunsOut = kind
 		w.TimeToLimit = time.Duration(min(w.room/w.After/hitsPerHour, 1e6) * float64(time.Hour))
 	}
@@ -273,20 +295,20 @@ func inOrderOfUrgency(all []watched) []watched {
 
 // growthInSoak returns the steady growth of a running soak that is fast enough for a leak.
 func (g Goal) growthInSoak(step Step, o Observation) []watched {
-	all := inOrderOfUrgency(g.watch(podRun{{Step: step, Observation: o}}, nil, true))
+	all := inOrderOfUrgency(leakJudge{Goal: g}.watch(podRun{{Step: step, Observation: o}}, nil, true))
 	return slices.DeleteFunc(all, func(w watched) bool { return !w.isFastEnough() })
 }
 
 // LeakInSearch returns the leak that a soak which sizes memory has shown, because no limit is to be found for a leak.
-// A search exists to find where a cache stops growing, so a soak that has not ended by itself gets a third of the
-// search's time for that, and longSoak at least. Descriptors, threads and connections need no such time.
+// A search exists to find where a cache stops growing, so a soak that has not ended by itself gets longSoak for that,
+// or half of the rest of the budget if that is more. Descriptors, threads and connections need no such time.
 func (g Goal) LeakInSearch(step Step, o Observation) (_ Unsettled, found bool) {
 	if !step.sizes() || o.Window < leastLife {
 		return Unsettled{}, false
 	}
-	hasLasted := o.Window >= max(longSoak, g.Tuning.MaxTime/3) || o.Settled
+	hasLasted := o.Window >= max(longSoak, (g.Tuning.MaxTime-longSoak)/2) || o.Settled
 	w, found := lists.Find(g.growthInSoak(step, o), func(w watched) bool {
 		return w.Trend == Grows && (!w.Kind.IsMemory() || (hasLasted && w.PerHour >= LeastLeak))
 	})
-	return w.asUnsettled(), found
+	return w.AsUnsettled(), found
 }

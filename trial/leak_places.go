@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 )
 
 // This file finds the place of a leak from the inventories of both versions, and words it.
@@ -76,6 +77,39 @@ func (w watched) growthOfPlaces(trials []Trial) (all []LeakPlace) {
 		}
 	}
 	return all
+}
+
+// databases has the connections that a server allows by default, by the port at which that server listens.
+var databases = map[string]struct {
+	name        string
+	connections float64
+}{"3306": {"MySQL or MariaDB", 151}, "5432": {"PostgreSQL", 100}}
+
+// database returns the name and the default limit of the database to which most of the leaked connections go. The
+// limit is 0 for any other leak.
+func (l Leak) database() (name string, connections float64) {
+	if place := l.place(); l.Kind == ConnectionLeak {
+		known := databases[place[strings.LastIndex(place, ":")+1:]]
+		return known.name, known.connections
+	}
+	return "", 0
+}
+
+// withLimitOfDatabase returns the leak with the time at which one Pod would hold all the connections that its database
+// allows by default, if nothing runs out sooner. Plimsoll does not log in to a database, so the real limit is unknown.
+func (w watched) withLimitOfDatabase(soak podRun) watched {
+	_, most := w.database()
+	inSoak := soak.seriesOf(w.Container, w.Kind).values
+	if most == 0 || len(inSoak) == 0 || inSoak[0] >= most {
+		return w
+	}
+	perHour := w.PerHour * w.After / w.PerHit
+	left := time.Duration((most - inSoak[0]) / perHour * float64(time.Hour))
+	if w.RunsOut == "" || left < w.TimeToLimit {
+		w.RunsOut = ConnectionLeak
+		w.TimeToLimit = left
+	}
+	return w
 }
 
 // Where returns a sentence that names the place of the leak, or else says what may find that place.

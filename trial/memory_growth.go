@@ -4,16 +4,22 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
 
+// This file says whether the growth of memory at the end of a soak could change a value. The judge of leaks measures
+// that growth, and the leak test follows up what is too slow to matter here.
+
 // Chosen by simulation: go run ./bench/tuner -memory.
 const (
-	// steadyHorizon replaces horizon for growth that is certain. Otherwise a leak would pass once it is small beside all that has leaked.
+	// steadyHorizon replaces horizon for growth that is measured. Otherwise a leak would pass once it is small beside
+	// all that has leaked.
 	steadyHorizon = 3 * time.Hour
 	// In less than leastWritten every service that warms up looks like a leak. A trial that can't go on must last that long to show one.
 	leastWritten = 50 * time.Second
@@ -31,26 +37,16 @@ const (
 type memoryTrend struct {
 	Unsettled
 	course
-	// overall is the growth per hour through the whole course; nil: too few samples.
-	overall *float64
-	// lasting: it grew steadily through the whole course, by more than a heap or a cache does that still fills. sloped: its end rises
-	// beyond doubt, however little.
-	lasting, sloped, settled bool
-	// room is how much memory may grow before a value is too low. Only a soak that sizes memory knows it.
-	room float64
+	// noise is the growth in an hour that the noise of the readings may hide. The kernel's batches are no noise.
+	noise   float64
+	settled bool
 }
 
-// judgeMemory says whether memory has settled in a trial; i is the index of a container.
-// JudgeLeaks says whether that memory leaks.
+// judgeMemory returns the trend of the container at index i, and whether its memory has settled.
 //
 //   - Under a given limit, memory has settled unless it grows steadily, and would reach the limit within an hour.
-//     Nor has it while it seems to grow faster than a baseline allows.
-//   - If the trial sizes it, even the upper bound of its slope must leave the headroom for an hour,
-//     or stay below the memory request. Growth that is certain must leave the headroom for three hours.
-//   - If its limit stays, the room below that limit replaces the headroom. See Step.KeptLimits.
-//   - Noise is not excused while it may hide a leak: the soak goes on for up to leastSoak to tell.
-//     So it does before a rise gets a forecast.
-//   - The heap of a JVM that is made to collect is full from the start. Its live data and the memory beside it must both have settled.
+//   - If the trial sizes the memory, further growth must fit into the headroom of the values.
+//   - The heap of a JVM that is made to collect is full from the start. Its live data has to settle too.
 func judgeMemory(goal Goal, step Step, o Observation, i int) memoryTrend {
 	c := o.Containers[i]
 	from, to := constantPart(step.Load(goal.Scenario(step.Scenario)), step.Settle != nil)
@@ -58,8 +54,8 @@ func judgeMemory(goal Goal, step Step, o Observation, i int) memoryTrend {
 	if m.Steady && step.Settle == nil && m.hours() < leastWritten.Hours() {
 		m.Steady = false
 	}
-	at := slices.IndexFunc(goal.Limits, func(l Searched) bool { return l.Limit == Limit{c.Container, Memory} })
-	if !step.sizes() || at < 0 {
+	searched, isSearched := lists.Find(goal.Limits, func(l Searched) bool { return l.Limit == Limit{c.Container, Memory} })
+	if !step.sizes() || !isSearched {
 		m.settled = !m.aboutToFill()
 		return m
 	}
@@ -70,59 +66,48 @@ func judgeMemory(goal Goal, step Step, o Observation, i int) memoryTrend {
 		if heap.Share > 0 {
 			data.Limit = scenarios.Bytes(fullHeap * ceiling)
 		}
-		if room := max(heapRoom*data.Level, leastHeapRoom); data.surelyExceeds(room) || !data.staysWithin(room) {
+		if room := max(heapRoom*data.Level, leastHeapRoom); !data.staysWithin(room, room) {
 			return data
 		}
 	}
-	room := max(goal.Tuning.Headroom.Memory*(m.Level-ceiling), float64(goal.Limits[at].Min)-m.Level)
-	if m.Limit > 0 {
-		room = min(room, float64(m.Limit)-m.Level)
-	}
-	room = max(room, leastHeadroom*m.Level, memoryNoise)
-	rise, sure := m.riseUnderNoise(room)
-	forNoise := max(room, step.requestToConfirm(c.Container)-m.Level)
-	if headroom := goal.Tuning.Headroom.Memory; goal.Tuning.PileUp.Stall > 0 && step.Purpose == Confirm {
-		forNoise = max(forNoise, float64(m.Limit)*headroom/(1+headroom)) // the room for a stall has headroom too
-	}
-	belowLimit := float64(cmp.Or(int64(m.Limit), goal.Limits[at].Max)) - m.Level
-	if slices.Contains(step.KeptLimits, c.Container) {
-		forNoise = max(forNoise, belowLimit)
-	}
-	if slices.Contains(step.KnownLevels, c.Container) {
-		room = max(room, belowLimit)
-	}
-	m.settled = !m.surelyExceeds(room) && m.staysWithin(forNoise)
-	switch {
-	case !m.settled, rise == 0:
-	case sure:
-		if !m.sloped {
-			m.PerHour, m.sloped = rise, true
-		}
-		m.settled = rise*steadyHorizon.Hours() <= room
-	default:
-		m.settled = m.sloped || m.hours() >= leastSoak.Hours()
-	}
-	m.room = forNoise
-	m.settled = m.settled && !m.needsLongerLook(step)
+	m.settled = m.staysWithin(m.headrooms(goal, step, searched, ceiling))
 	return m
 }
 
-// riseUnderNoise is the growth per hour of the whole course, if that would use up room and the end is too noisy to
-// show that it has stopped. Else it is 0. sure: it is more than chance.
-func (c course) riseUnderNoise(room float64) (perHour float64, sure bool) {
-	if len(c.at) < leastSamples || c.staysWithin(room) {
-		return 0, false
+// headrooms returns by how much the memory may grow before the request is too low, and before the limit is. A full
+// heap of the size ceiling can't grow, so it has no headroom.
+func (m memoryTrend) headrooms(goal Goal, step Step, l Searched, ceiling float64) (ofRequest, ofLimit float64) {
+	headroom := goal.Tuning.Headroom.Memory
+	belowLimit := float64(cmp.Or(int64(m.Limit), l.Max)) - m.Level
+	ofRequest = max(headroom*(m.Level-ceiling), float64(l.Min)-m.Level)
+	ofRequest = max(min(ofRequest, belowLimit), leastHeadroom*m.Level, memoryNoise)
+	if slices.Contains(step.KnownLevels, l.Container) {
+		ofRequest = max(ofRequest, belowLimit)
 	}
-	whole, doubt := c.slope()
-	end, doubtOfEnd := c.last(0.25).slope()
-	if whole*steadyHorizon.Hours() <= room || whole >= flatter*end+wholeDoubts*doubtOfEnd {
-		return 0, false
+	ofRequest = max(ofRequest, step.requestToConfirm(l.Container)-m.Level)
+	ofLimit = ofRequest
+	if goal.Tuning.PileUp.Stall > 0 && step.Purpose == Confirm {
+		ofLimit = max(ofLimit, float64(m.Limit)*headroom/(1+headroom)) // the room for a stall has headroom too
 	}
-	return whole, whole > 2*doubt
+	if slices.Contains(step.KeptLimits, l.Container) {
+		ofLimit = max(ofLimit, belowLimit)
+	}
+	return ofRequest, ofLimit
 }
 
-// requestToConfirm may lie far above what the copy holds, as when production uses more. Noise below it changes no
-// value, so no soak waits for it to calm down. It is 0 for a request that only follows the limit.
+// staysWithin reports whether more growth fits into the headrooms. Only growth beyond the noise counts against the
+// request. A limit kills, so growth that noise may hide counts against the limit too.
+func (m memoryTrend) staysWithin(ofRequest, ofLimit float64) bool {
+	if m.Level == 0 {
+		return false
+	}
+	certain := m.PerHour - m.noise/2
+	exceedsRequest := certain*m.hours() > memoryNoise && certain*steadyHorizon.Hours() > ofRequest
+	return !exceedsRequest && (m.PerHour+m.noise)*horizon.Hours() <= ofLimit
+}
+
+// requestToConfirm may lie far above what the copy holds, as when production uses more. Growth below it changes no
+// value, so no soak waits for that growth to end. It is 0 for a request that only follows the limit.
 func (s Step) requestToConfirm(container string) float64 {
 	l := Limit{container, Memory}
 	if s.Purpose != Confirm || s.Settings.Request(l) == s.Settings.Limit(l) {
@@ -150,80 +135,51 @@ func (o Observation) heapOf(container string) Heap {
 	return Heap{}
 }
 
-// trendOf takes the slope from the end of the course. Noise may hide there what the whole course shows: then that counts, unless the end is
-// surely flatter. The minimum of a block is what a garbage collector leaves.
+// trendOf returns the growth that the judge of leaks finds at the end of a course over hours. Its Level is 0 if there
+// are too few samples.
 func trendOf(c course, use ContainerUse) memoryTrend {
 	m := memoryTrend{course: c, Unsettled: Unsettled{Metric: metric.MemoryUse, Container: use.Container, Limit: use.MemoryLimit}}
 	if len(c.at) < leastSamples {
 		return m
 	}
-	end := c.last(0.25)
-	slope, doubt := end.slope()
-	_, steady := riseOf(end.at, end.values, slices.Min[[]float64])
-	if len(end.at) < growthSamples { // too few for a test by ranks: a line has to fit them well
-		steady = slope > 2*doubt
-	}
-	m.Level, m.PerHour, m.Steady = slices.Max(end.values), slope, steady && slope > doubt && slope*end.hours() > memoryNoise
-	m.sloped = steady && slope > max(2*doubt, memoryNoise)
-	if len(c.at) >= growthSamples {
-		whole, steady := riseOf(c.at, c.values, slices.Min[[]float64])
-		m.overall = &whole
-		if m.lasting = steady && whole*c.hours() > m.least() && whole < flatter*slope+wholeDoubts*doubt; m.lasting && !m.Steady {
-			m.PerHour, m.Steady = whole, true
+	perHour := time.Hour.Seconds()
+	seconds := lists.Map(c.at, func(hours float64) float64 { return (hours - c.at[0]) * perHour })
+	if s, known := (course{seconds, c.values}).slopeAtEnd(0); known {
+		m.Level = slices.Max(c.last(0.25).values)
+		m.PerHour = s.perHit * perHour
+		if band := s.noise * seconds[len(seconds)-1] / 2; band > memoryNoise { // the judge looks at the later half
+			m.noise = s.noise * perHour
 		}
+		m.Steady = s.steady && m.PerHour*c.hours() > memoryNoise
 	}
 	return m
 }
 
-// The end of a course is flatter than the whole if their slopes differ by that factor, and by wholeDoubts: noise that wanders makes the end
-// look surer than it is. Without the factor, rounding would decide for a leak without noise.
-const flatter, wholeDoubts = 1.1, 4
-
-func (m memoryTrend) least() float64 { return m.leastGrowth(memoryGrowth, memoryNoise) }
-
-// surelyExceeds is true if the figure is certain to grow by more than room within steadyHorizon.
-func (c course) surelyExceeds(room float64) bool {
-	if len(c.at) < leastSamples {
-		return false
-	}
-	end := c.last(0.25)
-	slope, doubt := end.slope()
-	certain := slope - doubt
-	return certain*steadyHorizon.Hours() > room && certain*end.hours() > memoryNoise
-}
-
-// staysWithin is true if the figure surely grows by less than room in an hour. Noise may hide that in the last quarter: then a longer
-// part may show it, unless the last quarter has grown faster than that.
-func (c course) staysWithin(room float64) bool {
-	if len(c.at) < leastSamples {
-		return false
-	}
-	allowed := room / horizon.Hours()
-	if slope, _ := c.last(0.25).slope(); slope > allowed {
-		return false
-	}
-	return slices.ContainsFunc([]float64{0.25, 0.5, 1}, func(share float64) bool {
-		slope, doubt := c.last(share).slope()
-		return slope+doubt <= allowed
-	})
-}
-
 // growth puts the trend of the container at that index into the words of a verdict.
-func (m memoryTrend) growth(goal Goal, step Step, o Observation, i int) Growth {
-	g, hours := Growth{Metric: metric.MemoryUse, Container: m.Container, Replica: o.Containers[i].Replica, Trend: Unclear, PerHour: m.overall}, o.Window.Hours()
+func (m memoryTrend) growth(step Step, o Observation, i int) Growth {
+	g := Growth{Metric: metric.MemoryUse, Container: m.Container, Replica: o.Containers[i].Replica, Trend: Unclear}
+	hours := o.Window.Hours()
 	if m.Level > 0 {
 		hours = m.hours()
+	}
+	least := m.leastGrowth(memoryGrowth, memoryNoise)
+	var lasts bool // as with response times, a rise through the whole soak deserves a warning
+	if len(m.at) >= growthSamples {
+		overall, steady := riseOf(m.at, m.values, slices.Min[[]float64])
+		g.PerHour = &overall
+		lasts = steady && overall*hours > least
+	}
+	if lasts && !m.Steady {
+		m.PerHour = *g.PerHour
+		m.Steady = true
 	}
 	unsettled := !m.settled && !o.Settled && m.Level > 0
 	switch {
 	case step.PlateauIn > 0:
 		g.Why = fmt.Sprintf("trial %d has shown where %s settles", step.PlateauIn, m.name())
-	case step.sizes() && o.Complete && (m.settled || o.Settled) && m.deservesForecast(goal, o, i):
-		m.Steady = true
-		g.Trend, g.PerHour, g.Why = Slow, &m.PerHour, m.String()
 	case step.sizes() && o.Complete && (m.settled || o.Settled):
 		g.Trend, g.Why = Flat, fmt.Sprintf("%s had settled after %s", m.name(), units.Time((o.Warmup+o.Window).Round(time.Second)))
-	case m.Steady && (unsettled || m.lasting):
+	case m.Steady && (unsettled || lasts):
 		if len(o.Kills) > 0 {
 			m.Limit = 0 // it has reached it
 		}
@@ -231,10 +187,27 @@ func (m memoryTrend) growth(goal Goal, step Step, o Observation, i int) Growth {
 	case unsettled && len(o.Kills) == 0:
 		g.PerHour, g.Why = &m.PerHour, m.String()
 	default:
-		return g.notGrowing("rule out a memory leak of "+m.Container, hours, m.least())
+		return g.notGrowing("rule out a memory leak of "+m.Container, hours, least)
 	}
-	if left, reaches := m.TimeToLimit(); reaches && (g.Trend == Grows || g.Trend == Slow) {
+	if left, reaches := m.TimeToLimit(); reaches && g.Trend == Grows {
 		g.TimeToLimit = &left
 	}
 	return g
+}
+
+// WhyUnder returns g.Why with its forecast moved from the memory limit of the soak to the recommended one. A soak may
+// have had a generous limit, which says nothing about when the user's Pod would be killed.
+func (g Growth) WhyUnder(soaked, recommended Settings) string {
+	memory := Limit{g.Container, Memory}
+	from := soaked.Limit(memory)
+	to := recommended.Limit(memory)
+	growth, _, isForecast := strings.Cut(g.Why, reachesLimit)
+	if !isForecast || from == to || g.TimeToLimit == nil || g.PerHour == nil {
+		return g.Why
+	}
+	if to == 0 {
+		return growth
+	}
+	sooner := time.Duration(float64(from-to) / *g.PerHour * float64(time.Hour))
+	return growth + reachesLimit + Memory.Text(to) + inMinutes(*g.TimeToLimit-sooner)
 }

@@ -51,7 +51,7 @@ type Result struct {
 	Unsettled []Unsettled `json:"unsettled,omitempty"`
 	// Leak is absent unless the search has ended because that memory leaks.
 	Leak *Unsettled `json:"leak,omitempty"`
-	// LeakTest is absent unless a leak test has followed up the growth for which the search has ended.
+	// LeakTest is absent unless the search has confirmed values, or has ended for steady growth.
 	LeakTest *LeakTest `json:"leak_test,omitempty"`
 	// Startup, Recovery and ScaleOut are what the confirming trials showed; nil: not measured.
 	Startup  *Startup  `json:"startup,omitempty"`

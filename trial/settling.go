@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
-	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
@@ -160,7 +159,7 @@ func UnsettledIn(goal Goal, step Step, o Observation) (all []Unsettled) {
 	}
 	if step.sizes() {
 		for _, w := range goal.growthInSoak(step, o) {
-			add(w.asUnsettled(), w.Kind.IsMemory())
+			add(w.AsUnsettled(), w.Kind.IsMemory())
 		}
 	}
 	load := step.Load(goal.Scenario(step.Scenario))
@@ -276,26 +275,4 @@ func (c course) asCPU(use ContainerUse) (_ Unsettled, settled bool) {
 		_, u.Steady = riseOf(end.at, end.values, func(block []float64) float64 { return -median(block) })
 	}
 	return u, !u.Steady || math.Abs(u.PerHour)*end.hours() < cpuChange*u.Level
-}
-
-// slope is the least-squares line through the means of 12 blocks, per hour; doubt is twice its standard error. Unlike a median of slopes,
-// it does not overlook one late step. Neighbouring seconds are alike, so they would claim more certainty than blocks do.
-func (c course) slope() (perHour, doubt float64) {
-	n := min(12, len(c.at))
-	if n < 3 {
-		return 0, math.Inf(1)
-	}
-	times, levels := make([]float64, n), make([]float64, n)
-	for b := range n {
-		from, to := b*len(c.at)/n, (b+1)*len(c.at)/n
-		times[b], levels[b] = lists.Mean(c.at[from:to]), lists.Mean(c.values[from:to])
-	}
-	meanTime, meanLevel := lists.Mean(times), lists.Mean(levels)
-	var tt, tl, ll float64
-	for b := range n {
-		t, l := times[b]-meanTime, levels[b]-meanLevel
-		tt, tl, ll = tt+t*t, tl+t*l, ll+l*l
-	}
-	perHour = tl / tt
-	return perHour, 2 * math.Sqrt(max(ll-perHour*tl, 0)/float64(n-2)/tt)
 }

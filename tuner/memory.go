@@ -176,7 +176,7 @@ func (s *search) notSettled() trial.Step {
 	if len(facts) > 0 {
 		why += ": " + strings.Join(facts, "; ")
 	}
-	r.Why = why + ". No memory request or limit is lowered"
+	r.Why = why + nothingLowered
 	if !s.goal.Scenario(t.Step.Scenario).AutoLength && len(t.Observation.Kills) == 0 {
 		r.Why += fmt.Sprintf(". With \"for: auto\" in scenario %s, the soak goes on until memory has settled", t.Step.Scenario)
 	}
@@ -188,21 +188,6 @@ func (s *search) notSettled() trial.Step {
 	}
 	step.Reason = r.Why
 	return step
-}
-
-// AddLeakTest gives a search that has ended for a leak the verdict of the leak test that has followed it. If that test
-// has seen the growth stop, the search has only lacked time. The test may be nil.
-func AddLeakTest(r *trial.Result, test *trial.LeakTest) {
-	const nothingLowered = ". No memory request or limit is lowered"
-	r.LeakTest = test
-	isOpen := func(l trial.Leak) bool { return l.Trend != trial.Flat }
-	if leak, found := test.Leak(); found {
-		r.Why = "container " + leak.String() + ". No limit fixes a leak" + nothingLowered
-	} else if test != nil && test.Untested == "" && !slices.ContainsFunc(test.Growth, isOpen) {
-		r.Why = fmt.Sprintf("%s in the soak, but the growth stopped within %d requests, as that of a cache does%s",
-			r.Leak, test.Hits, nothingLowered)
-		r.Leak = nil
-	}
 }
 
 // fromTheStart is u in words, with the time to the limit as a new Pod would have it: a soak with ample memory may have passed that limit.
@@ -222,9 +207,6 @@ func (s *search) memoryEvidence() string {
 		return ""
 	}
 	if t := s.soaks.plateau; t != nil {
-		if at := slices.IndexFunc(t.Verdict.Growth, func(g trial.Growth) bool { return g.Trend == trial.Slow }); at >= 0 {
-			return fmt.Sprintf("; at the end of trial %d, %s", t.Number, t.Verdict.Growth[at].Why)
-		}
 		return fmt.Sprintf("; memory had settled after %s in trial %d", units.Time((t.Observation.Warmup + t.Observation.Window).Round(time.Second)), t.Number)
 	}
 	o := s.soaks.passed.Observation

@@ -38,6 +38,13 @@ func search(s *specimen) (ending, error) {
 	if err != nil {
 		return ending{}, err
 	}
+	*step.Result, err = tuner.FollowUp(context.Background(), s.goal, trials, *step.Result,
+		func(next trial.Step) (trial.Trial, error) {
+			return trial.RunTrial(context.Background(), s.goal, next, len(trials)+1, tested, runner.Elapsed)
+		})
+	if err != nil {
+		return ending{}, err
+	}
 	e := ending{specimen: s, outcome: string(step.Result.Outcome), why: step.Result.Why, history: trials, result: step.Result, trials: len(trials),
 		minutes: runner.Elapsed().Minutes(), cut: step.Result.Outcome == trial.BudgetSpent}
 	for _, t := range trials {

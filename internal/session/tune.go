@@ -164,15 +164,15 @@ func (c *search) openLog(ctx context.Context, r *run) (err error) {
 func (c *search) runTrials(ctx context.Context, r *run) (Result, error) {
 	trials, last, err := c.runSearch(ctx, r)
 	values := last.Result
+	r.decideMembers(ctx, values)
+	if err == nil {
+		err = r.testForLeaks(ctx, trials, values)
+		last.Reason = values.Why
+	}
 	r.watched = r.watchedUsage()
 	values.Lacks = r.lackOf(values.Verified, trials)
 	if own := r.bed.OwnCalls; own != nil && *own != "" {
 		values.Warnings = append(values.Warnings, *own)
-	}
-	r.decideMembers(ctx, values)
-	if err == nil {
-		err = r.followUpLeak(ctx, trials, values)
-		last.Reason = values.Why
 	}
 	if len(values.Unsettled) > 0 && values.Leak == nil {
 		values.Why += howToGoOn(r.goal().Tuning, trials)

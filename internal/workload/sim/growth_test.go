@@ -3,14 +3,13 @@ package sim
 import (
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
-	"github.com/plimsoll/plimsoll/trial/metric"
-	"github.com/plimsoll/plimsoll/tuner"
 )
 
 // leaking has a generated file, 100Mi at the start, and a limit that it fills in more than an hour.
@@ -71,18 +70,24 @@ func TestNoDoubledP99IsPlainlyGreen(t *testing.T) {
 	}
 }
 
-func TestAMeasuredSlopeIsNotSettled(t *testing.T) {
-	for perHour, want := range map[float64]trial.Trend{0: trial.Flat, 5: trial.Slow} {
-		s, goal := leaking(t, perHour)
+func TestTuneAndCheckGiveALeakTheSameWords(t *testing.T) {
+	for perHour, leaks := range map[float64]bool{0: false, 5: false, 60: true, 422: true} {
+		s, goal := leaking(t, 0)
+		earlier, _ := checkOf(t, s, goal, nil, 1)
+		s, _ = leaking(t, perHour)
+		_, check := checkOf(t, s, goal, earlier, 2)
 		goal.MakesStalls = true // so that its limit falls
 		r := NewRunner(s, goal.Scenarios, 1)
-		trials, last, err := tuner.Search(t.Context(), goal, nil, r, r.Elapsed, func(trial.Trial) error { return nil })
-		if err != nil || !last.Result.Verified {
-			t.Fatal(err, last.Reason)
+		r.Goal = goal
+		_, result := tuned(t, r, r)
+		inCheck, _ := check.LeakTest.Leak()
+		inTune, found := result.LeakTest.Leak()
+		if found != leaks || result.Verified == leaks || inTune.Kind != inCheck.Kind {
+			t.Errorf("%vMi an hour: tune says %q, and check says %q", perHour, result.Why, check.Why)
 		}
-		g := trials[slices.IndexFunc(trials, func(t trial.Trial) bool { return t.Step.Soak() })].Verdict.Growth[0]
-		if g.Metric != metric.MemoryUse || g.Trend != want || (g.TimeToLimit != nil) != (want == trial.Slow) {
-			t.Errorf("%vMi an hour: %+v", perHour, g)
+		pace, _, _ := strings.Cut(inCheck.String(), ", and would")
+		if leaks && (!strings.Contains(result.Why, pace) || result.Settings[0].MemoryLimit != scenarios.GiB) {
+			t.Errorf("%vMi an hour: %+v: tune says %q, and check says %q", perHour, result.Settings, result.Why, pace)
 		}
 	}
 }
