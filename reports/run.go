@@ -72,9 +72,14 @@ func (r Run) trial(number int) (trial.Trial, bool) {
 	return lists.Find(r.Trials, func(t trial.Trial) bool { return t.Number == number })
 }
 
-// elapsed is the sum over all trials.
+// elapsed is the sum over all trials, and over the leak test that has followed a search.
 func (r Run) elapsed() time.Duration {
 	sum := time.Duration(0)
+	for _, t := range r.Extra {
+		if t.Step.Purpose == trial.LiveData {
+			sum += t.Elapsed
+		}
+	}
 	for _, t := range r.Trials {
 		sum += t.Elapsed
 	}

@@ -60,7 +60,12 @@ func (g leakJudge) followUp(runs []podRun, trials, before []Trial) (Step, bool) 
 	test := g.JudgeLeaks(trials, before, false)
 	all := g.watch(run, before, false)
 	has := func(is func(watched) bool) bool { return slices.ContainsFunc(all, is) }
-	isOpen := slices.ContainsFunc(test.Growth, func(l Leak) bool { return l.Trend == Unclear })
+	// A search has no version before that would excuse a warm-up. Its soak has also shown that the memory fits into the
+	// headroom, so memory that also holds garbage and code has to grow steadily to be worth more time.
+	isOpen := slices.ContainsFunc(test.Growth, func(l Leak) bool {
+		mayWarmUp := runs[0][0].Step.sizes() && (l.Kind == MemoryLeak || l.Kind == NativeLeak)
+		return l.Trend == Unclear && (l.Steady || !mayWarmUp)
+	})
 	step := run.last().Step
 	if _, found := test.Leak(); found || len(all) == 0 {
 		return Step{}, false

@@ -23,6 +23,8 @@ const (
 	leastOfUsage, mostOfUsage = 1.05, 2.2
 	// freeRatio replaces the other ratios for a CPU limit that costs nothing, and is its step after a failure.
 	freeRatio = 2
+	// freeGuess is the multiple of the usage at which the search for that limit begins.
+	freeGuess = 2.5
 	// periodsPerSecond is how often the kernel renews the quota of a CPU limit.
 	periodsPerSecond = 10
 )
@@ -68,13 +70,13 @@ func newBracket(l trial.Searched, steps trial.Steps, first *trial.Trial) bracket
 	return b
 }
 
-// widen prepares the search for a CPU limit that costs nothing. Its first guess is meant to pass: twice the CPU that
-// the first trial has used in one period of the quota, with room for one more HTTP request in that period.
+// widen prepares the search for a CPU limit that costs nothing. Its first guess is meant to pass: a multiple of the
+// usage in the first trial, plus the CPU that lets one HTTP request end within one period of the quota.
 func (b *bracket) widen(first *trial.Trial) {
 	b.isFree = true
 	if rate, cores, measured := first.PodUse(b.Container); measured && rate > 0 && b.lowIsUsage {
 		forOneHit := min(cores/rate*periodsPerSecond, 1)
-		b.high = min(max(b.roundUp(freeRatio*1000*(cores+forOneHit)), b.Min), b.ample)
+		b.high = min(max(b.roundUp(1000*(freeGuess*cores+forOneHit)), b.Min), b.ample)
 		b.passed = nil
 	}
 	if b.high == b.ample {
