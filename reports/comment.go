@@ -141,9 +141,13 @@ func commentTable(r Run) document.Table {
 	return t
 }
 
-// shownInComment returns the response times, the usage of the main container, and what else has got worse.
+// shownInComment returns the response times, the usage of the main container, and what else has got worse. Beside a
+// leak, the memory of the short soak counts only if it is worse, because "within the noise" would contradict that leak.
 func shownInComment(r Run, all []baseline.Difference) []baseline.Difference {
 	isUsual := func(d baseline.Difference) bool {
+		if d.Metric == baseline.WorkingSet && isNamedLeak(r) {
+			return false
+		}
 		return (d.Main() || d.Metric == baseline.P50) && (d.Container == "" || d.Container == mainContainer(r))
 	}
 	usual := slices.DeleteFunc(slices.Clone(all), func(d baseline.Difference) bool { return !isUsual(d) })

@@ -28,7 +28,7 @@ func TestNoPlanPromisesWhatOnlyAProofShows(t *testing.T) {
 	for says, plan := range map[string]kube.Plan{
 		"without the fence, the test shares cache":                        planWithDatabase(&fencing{}, "cache"),
 		"Plimsoll proves that first":                                      planWithDatabase(&fencing{}),
-		"nothing stops the copy, because the test has no fence: no right": planWithDatabase(unfenced()),
+		"without a fence, nothing stops the copy (no right)": planWithDatabase(unfenced()),
 		"shares   cache.":                                                 planWithDatabase(unfenced(), "cache"),
 	} {
 		text := copyPlan(deployed.Target{}, plan, guessed(t), Estimate{}, nil, true).short.String()

@@ -301,7 +301,7 @@ func (b *planLines) shares(plan kube.Plan, file scenarios.File) {
 		b.line("shares", "the live databases, queues and mail server"+isReal)
 	}
 	if plan.NoFence != "" {
-		b.line("", "nothing stops the copy, because the test has no fence: %s", plan.NoFence)
+		b.line("", "without a fence, nothing stops the copy (%s)", plan.NoFence)
 	}
 	if !plan.Hosts.SharesNothing() {
 		b.line("", alsoRun)

@@ -1,6 +1,11 @@
 package baseline
 
-import "time"
+import (
+	"slices"
+	"time"
+
+	"github.com/plimsoll/plimsoll/trial"
+)
 
 const (
 	// defaultTime is the least default for the time of all trials. It has room for the leak test, and for repeats.
@@ -15,6 +20,11 @@ func Expect(g Goal) (trials int, load time.Duration) {
 	steps := g.Kind.steps(g)
 	if isKind[Repeated](g) || isKind[Stored](g) {
 		steps = append(steps, g.soakStep(), g.shortStep())
+	}
+	if isKind[Release](g) && g.MayGoOn(g.Tuning.Confirm) { // as wouldRepeatSoak says once the soak has read the heaps
+		steps = slices.DeleteFunc(steps, func(s trial.Step) bool {
+			return s.Purpose == trial.Validate && s.Scenario == g.Tuning.Confirm
+		})
 	}
 	for _, step := range steps {
 		load += g.Scenario(step.Scenario).Duration()
