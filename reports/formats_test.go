@@ -254,3 +254,17 @@ func TestOutcomeIsNeverPassedInDoubt(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAnInconclusiveTrialCannotBeJudged(t *testing.T) {
+	r := healthyRun()
+	tr := r.Trials[0]
+	tr.Observation.Invalid = []trial.Doubt{{Kind: trial.GeneratorBound, Text: "the load was late"}}
+	for _, judgement := range []trial.Judgement{trial.Fail, trial.Inconclusive} {
+		tr.Verdict.Judgement = judgement
+		view, err := newTrialView(r, tr)
+		isNoted := strings.Contains(strings.Join(view.Notes, "\n"), "the load was late")
+		if err != nil || (len(view.Doubts) > 0) == isNoted || isNoted != (judgement == trial.Fail) {
+			t.Errorf("%s: doubts %q, notes %q, error %v", judgement, view.Doubts, view.Notes, err)
+		}
+	}
+}
