@@ -52,6 +52,8 @@ func WarmUseOf(goal Goal, t Trial, container string, peak float64) (busiest *War
 			perPod := use.Rate / float64(max(goal.Replicas, 1))
 			if perPod > 0 && perPod*usageWindow.Seconds() < windowHits {
 				use.Window = time.Duration(math.Ceil(windowHits/perPod)) * time.Second
+			} else {
+				cpu = cpu.withoutWarmUp()
 			}
 			windows := cpu.means(max(use.Window, usageWindow))
 			slices.Sort(windows)
@@ -108,6 +110,17 @@ func offered(o Observation, from, to float64) float64 {
 		}
 	}
 	return lists.Mean(rates)
+}
+
+// withoutWarmUp returns the later half of a course of CPU usage if the earlier half is clearly higher, as it is while a
+// compiler is at work. Otherwise the p95 would be that of the warm-up.
+func (c course) withoutWarmUp() course {
+	half := len(c.at) / 2
+	isShort := c.hours() < (leastSpan * 3 / 4).Hours()
+	if isShort || lists.Mean(c.values[:half]) <= (1+cpuChange)*lists.Mean(c.values[half:]) {
+		return c
+	}
+	return course{c.at[half:], c.values[half:]}
 }
 
 // means divides the course into equal parts of window or a little more; one part if it is shorter.

@@ -73,3 +73,17 @@ func TestLiveDataIsJudgedBesideAFullHeap(t *testing.T) {
 		}
 	}
 }
+
+func TestAWarmUpInAShortSoakIsNotTheWarmUsage(t *testing.T) {
+	for early, want := range map[float64]float64{0.14: 0.06, 0.065: 0.065} {
+		goal, soak := soakOf(2*time.Minute, func(at time.Duration) ContainerSecond {
+			if at <= time.Minute {
+				return ContainerSecond{CPU: new(early)}
+			}
+			return ContainerSecond{CPU: new(0.06)}
+		})
+		if warm := WarmUseOf(goal, soak, "app", 100); math.Abs(warm.P95-want) > 1e-9 {
+			t.Errorf("after %v cores: %+v", early, warm)
+		}
+	}
+}
