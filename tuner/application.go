@@ -98,6 +98,7 @@ const (
 	beginning = iota
 	probing
 	beforeSoak
+	burstingFirst
 	soaking
 	onQuota
 	afterSoak
@@ -111,6 +112,8 @@ func (m member) stage() int {
 		return soaking
 	case m.next.Purpose == trial.Shape && m.soaks.passed == nil:
 		return beforeSoak
+	case m.next.Purpose == trial.Burst && m.soaks.passed == nil:
+		return burstingFirst
 	}
 	return map[trial.Purpose]int{trial.Begin: beginning, trial.Probe: probing, trial.Room: probing, trial.Quota: onQuota, trial.Shape: afterSoak,
 		trial.Burst: bursting, trial.Scaling: scalingOut}[m.next.Purpose]

@@ -1,12 +1,12 @@
 package tuner
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -22,6 +22,9 @@ type RunExtra func(trial.Step) (trial.Trial, error)
 // a heap, tells a leak from a cache, and finds the place.
 func FollowUp(ctx context.Context, goal trial.Goal, trials []trial.Trial, r trial.Result, run RunExtra,
 ) (trial.Result, error) {
+	for _, part := range r.Parts {
+		r.Leak = cmp.Or(r.Leak, part.Leak)
+	}
 	soak, found := soakToFollowUp(goal, trials, r)
 	if !found {
 		return r, nil
@@ -34,8 +37,8 @@ func FollowUp(ctx context.Context, goal trial.Goal, trials []trial.Trial, r tria
 	step, more := goal.NextLeakTrial(known, nil)
 	step.Fresh = step.Fresh || soak.Number < len(trials)
 	for more && ctx.Err() == nil && (r.Leak != nil || step.For <= left) {
-		if r.Settings != nil && r.Tested == nil && !r.Settings.SameLimits(soak.Step.Settings) {
-			step.Settings = r.Settings // the soak may have had generous memory
+		if values := testable(goal, r.Settings); r.Settings != nil && !values.SameLimits(soak.Step.Settings) {
+			step.Settings = values // the soak may have had generous memory
 		}
 		t, err := run(step)
 		if err != nil {
@@ -48,7 +51,7 @@ func FollowUp(ctx context.Context, goal trial.Goal, trials []trial.Trial, r tria
 	isOver := !more && (len(known) > 1 || r.Leak != nil || soak.Step.Settle == nil)
 	test := goal.JudgeLeaks(known, nil, isOver)
 	if test != nil && more {
-		test.Untested = "the leak test has had no time to finish"
+		test.Untested = "the leak test was interrupted, or ran out of time"
 	}
 	return withLeakTest(goal, trials, r, soak, test), nil
 }
@@ -56,7 +59,7 @@ func FollowUp(ctx context.Context, goal trial.Goal, trials []trial.Trial, r tria
 // soakToFollowUp returns the soak that has waited for the memory to settle, or else the last one. It returns false if
 // the search needs no leak test. A search for the diff of a check needs none, because that check has had its own.
 func soakToFollowUp(goal trial.Goal, trials []trial.Trial, r trial.Result) (soak trial.Trial, found bool) {
-	if r.Leak == nil && (!r.Verified || goal.FollowsCheck) {
+	if goal.Job != nil || (r.Leak == nil && (!r.Verified || goal.FollowsCheck)) {
 		return soak, false
 	}
 	for _, t := range trials {
@@ -76,34 +79,41 @@ func withLeakTest(goal trial.Goal, trials []trial.Trial, r trial.Result, soak tr
 	if test == nil {
 		return r
 	}
-	leak, leaks := test.Leak()
+	r.LeakTest = test
+	for _, l := range test.Growth {
+		switch {
+		case l.Trend == trial.Grows && (!r.Verified || !changesNoValue(goal, soak, r.Settings, l)):
+			r = endForLeak(goal, trials, r, l)
+			r.LeakTest = test
+			return r
+		case l.Trend == trial.Grows:
+			r.Warnings = append(r.Warnings, "container "+l.String()+". No limit fixes a leak")
+		case r.Verified && l.Trend == trial.Unclear && l.PerHour >= l.Smallest:
+			r.Warnings = append(r.Warnings, l.String())
+		}
+	}
 	isOpen := func(l trial.Leak) bool { return l.Trend != trial.Flat }
-	rising, isRising := lists.Find(test.Growth, func(l trial.Leak) bool {
-		return l.Trend == trial.Unclear && l.PerHour >= l.Smallest
-	})
-	switch {
-	case leaks && r.Verified && changesNoValue(goal, soak, leak):
-		r.Warnings = append(r.Warnings, "container "+leak.String()+". No limit fixes a leak")
-	case leaks:
-		r = endForLeak(goal, trials, r, leak)
-	case test.Untested != "":
+	if test.Untested != "" {
 		r.Warnings = append(r.Warnings, "leaks were not tested, because "+test.Untested)
-	case r.Verified && isRising:
-		r.Warnings = append(r.Warnings, rising.String())
-	case r.Leak != nil && !slices.ContainsFunc(test.Growth, isOpen):
+	} else if r.Leak != nil && !slices.ContainsFunc(test.Growth, isOpen) {
 		r.Why = fmt.Sprintf("%s in the soak, but the growth stopped within %d requests, as that of a cache does%s",
 			r.Leak, test.Hits, nothingLowered)
 		r.Leak = nil
 	}
-	r.LeakTest = test
 	return r
 }
 
-// changesNoValue reports whether the values are no worse than today's despite the leak: the deployed version keeps its
-// memory limit, and lasts for an hour or more. A check that judges no change passes beside such a leak too.
-func changesNoValue(goal trial.Goal, soak trial.Trial, leak trial.Leak) bool {
+// changesNoValue reports whether the values are no worse than today's despite the leak: the deployed version lasts for
+// an hour or more, and its memory falls no further than the live Pods allow. A check that judges no change passes
+// beside such a leak too.
+func changesNoValue(goal trial.Goal, soak trial.Trial, values trial.Settings, leak trial.Leak) bool {
+	memory := trial.Limit{Container: leak.Container, Resource: trial.Memory}
+	limit, today := values.Limit(memory), goal.Before.Limit(memory)
+	keepsLimit := limit == 0 || (today > 0 && limit >= today)
+	keepsRequest := values.Request(memory) >= goal.Before.Request(memory)
 	isUrgent := leak.RunsOut != "" && leak.TimeToLimit < time.Hour
-	return goal.Release == nil && slices.Contains(soak.Step.KeptLimits, leak.Container) && !isUrgent
+	isKnown := slices.Contains(soak.Step.KnownLevels, leak.Container)
+	return goal.Release == nil && keepsLimit && (keepsRequest || isKnown) && !isUrgent
 }
 
 // endForLeak returns a result that is not confirmed. A single workload also keeps today's memory.

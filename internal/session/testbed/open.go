@@ -34,7 +34,9 @@ func SearchPlan(pods int) Plan {
 	expect := func(g trial.Goal) cluster.Estimate {
 		trials, load := tuner.Expect(g)
 		total := load + time.Duration(trials)*cluster.AroundTrial(g)
-		return cluster.Estimate{Trials: trials, Time: min(total, g.Tuning.MaxTime)}
+		estimate := cluster.Estimate{Trials: trials, Time: min(total, g.Tuning.MaxTime)}
+		estimate.TestsLeaks = g.Shaped && g.Job == nil && g.MayGoOn(g.Tuning.Confirm)
+		return estimate
 	}
 	return Plan{Command: runlog.Tune, Trials: cluster.Trials{Search: true, Replicas: pods, Expect: expect}}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
+	"github.com/plimsoll/plimsoll/tuner"
 )
 
 // leaking has a generated file, 100Mi at the start, and a limit that it fills in more than an hour.
@@ -89,5 +90,15 @@ func TestTuneAndCheckGiveALeakTheSameWords(t *testing.T) {
 		if leaks && (!strings.Contains(result.Why, pace) || result.Settings[0].MemoryLimit != scenarios.GiB) {
 			t.Errorf("%vMi an hour: %+v: tune says %q, and check says %q", perHour, result.Settings, result.Why, pace)
 		}
+	}
+}
+
+func TestAJobGetsNoLeakTest(t *testing.T) {
+	run := trial.Trial{Step: trial.Step{Purpose: trial.Confirm}, Verdict: trial.Verdict{Judgement: trial.Pass}}
+	run.Observation.Seconds = []trial.Second{{At: time.Second}}
+	goal := trial.Goal{Job: &scenarios.Job{}}
+	result, err := tuner.FollowUp(t.Context(), goal, []trial.Trial{run}, trial.Result{Verified: true}, nil)
+	if err != nil || !result.Verified || result.LeakTest != nil {
+		t.Errorf("%+v, %v", result, err)
 	}
 }
