@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -33,12 +34,18 @@ func FollowUp(ctx context.Context, goal trial.Goal, trials []trial.Trial, r tria
 	for _, t := range trials {
 		left -= t.Elapsed
 	}
-	known := []trial.Trial{soak}
+	values := soak.Step.Settings
+	if tested := testable(goal, r.Settings); r.Settings != nil && !tested.SameLimits(values) {
+		values = tested // the soak may have had generous memory
+	}
+	withCore := withOneCore(goal, values)
+	known := []trial.Trial{underCPUOf(withCore, soak)}
 	step, more := goal.NextLeakTrial(known, nil)
 	step.Fresh = step.Fresh || soak.Number < len(trials)
 	for more && ctx.Err() == nil && (r.Leak != nil || step.For <= left) {
-		if values := testable(goal, r.Settings); r.Settings != nil && !values.SameLimits(soak.Step.Settings) {
-			step.Settings = values // the soak may have had generous memory
+		step.Settings = values
+		if step.Rate > goal.Scenario(step.Scenario).PeakRate() {
+			step.Settings = withCore
 		}
 		t, err := run(step)
 		if err != nil {
@@ -54,6 +61,28 @@ func FollowUp(ctx context.Context, goal trial.Goal, trials []trial.Trial, r tria
 		test.Untested = "the leak test was interrupted, or ran out of time"
 	}
 	return withLeakTest(goal, trials, r, soak, test), nil
+}
+
+// withOneCore returns the settings with each searched CPU limit raised to one core, as far as that is allowed. A limit
+// that just suffices for the soak would leave no room for a faster leak test.
+func withOneCore(goal trial.Goal, settings trial.Settings) trial.Settings {
+	const oneCore = 1000
+	for _, l := range goal.Limits {
+		if limit := settings.Limit(l.Limit); l.Resource == trial.CPU && limit > 0 {
+			settings = settings.With(l.Limit, max(limit, min(oneCore, l.Max)))
+		}
+	}
+	return goal.Allowed(settings)
+}
+
+// underCPUOf returns the soak with the CPU limits of the settings, from which the leak test takes its rate.
+func underCPUOf(settings trial.Settings, soak trial.Trial) trial.Trial {
+	soak.Observation.Containers = lists.Map(soak.Observation.Containers, func(c trial.ContainerUse) trial.ContainerUse {
+		raised, _ := settings.Of(c.Container)
+		c.CPULimit = max(c.CPULimit, raised.CPULimit)
+		return c
+	})
+	return soak
 }
 
 // soakToFollowUp returns the soak that has waited for the memory to settle, or else the last one. It returns false if

@@ -93,6 +93,18 @@ func TestTuneAndCheckGiveALeakTheSameWords(t *testing.T) {
 	}
 }
 
+func TestATightCPULimitDoesNotSlowTheLeakTestDown(t *testing.T) {
+	s, goal := leaking(t, 0)
+	goal.Tuning.QoS = scenarios.Burstable
+	goal.Tuning.Check.MaxSpeedup = 5
+	r := NewRunner(s, goal.Scenarios, 1)
+	r.Goal = goal
+	_, result := tuned(t, r, r)
+	if limit := result.Settings[0].CPULimit; !result.Verified || limit > 300 || result.LeakTest.Speedup < 4.5 {
+		t.Errorf("a CPU limit of %v, and a leak test at %.1f times the rate", limit, result.LeakTest.Speedup)
+	}
+}
+
 func TestAJobGetsNoLeakTest(t *testing.T) {
 	run := trial.Trial{Step: trial.Step{Purpose: trial.Confirm}, Verdict: trial.Verdict{Judgement: trial.Pass}}
 	run.Observation.Seconds = []trial.Second{{At: time.Second}}
