@@ -54,7 +54,8 @@ func judgeMemory(goal Goal, step Step, o Observation, i int) memoryTrend {
 	if m.Steady && step.Settle == nil && m.hours() < leastWritten.Hours() {
 		m.Steady = false
 	}
-	searched, isSearched := lists.Find(goal.Limits, func(l Searched) bool { return l.Limit == Limit{c.Container, Memory} })
+	memory := Limit{c.Container, Memory}
+	searched, isSearched := lists.Find(goal.Limits, func(l Searched) bool { return l.Limit == memory })
 	if !step.sizes() || !isSearched {
 		m.settled = !m.aboutToFill()
 		return m

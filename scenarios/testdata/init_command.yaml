@@ -81,7 +81,7 @@ tuning:
     memory: {min: 16Mi, max: 4Gi}
   # Added to the lowest limits that passed. A CPU request below its limit needs less, because the Pod may exceed it.
   headroom: {cpu: 20%, memory: 20%, cpu_request: 5%}
-  # keep: a CPU request that equals its limit stays equal, and any other follows the usage. One without a limit gets none.
+  # keep: a CPU request that equals its limit stays equal, and any other CPU request follows the usage.
   # Or one for all containers: guaranteed, burstable, no-cpu-limit.
   qos: keep
   # Where the CPU limit is above the request or not set. warm: the request is what the warm service uses, plus headroom.

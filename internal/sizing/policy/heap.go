@@ -111,8 +111,8 @@ func (c container) testedHeapNeeds(others []need) []need {
 }
 
 // roomBesideFixedHeap returns the lowest memory limit of which a fixed heap takes so small a share that neither compat
-// nor apply objects to the limit. That share is a rule of thumb, so the diff for a failed check raises no limit for that
-// share alone. The function returns the zero value if limitSoFar is already high enough.
+// nor apply objects to the limit. That share is a rule of thumb, so the diff for a failed check raises no limit for
+// that share alone. The function returns the zero value if limitSoFar is already high enough.
 func (c container) roomBesideFixedHeap(limitSoFar int64) need {
 	heap := c.Ceiling(limitSoFar)
 	limit := min(c.roundUp(heap/runtimes.MaxHeapShare), c.Max)
