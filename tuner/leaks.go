@@ -57,6 +57,9 @@ func FollowUp(ctx context.Context, goal trial.Goal, trials []trial.Trial, r tria
 	}
 	isOver := !more && (len(known) > 1 || r.Leak != nil || soak.Step.Settle == nil)
 	test := goal.JudgeLeaks(known, nil, isOver)
+	if _, leaks := test.Leak(); !leaks && !goal.MayGoOn(soak.Step.Scenario) {
+		return r, nil // the verdict of a soak with a fixed length says what that soak could not rule out
+	}
 	if test != nil && more {
 		test.Untested = "the leak test was interrupted, or ran out of time"
 	}
