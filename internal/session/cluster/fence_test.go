@@ -26,10 +26,10 @@ func unfenced() *fencing { return &fencing{lack: errors.New("no right")} }
 
 func TestNoPlanPromisesWhatOnlyAProofShows(t *testing.T) {
 	for says, plan := range map[string]kube.Plan{
-		"without the fence, the test shares cache":                        planWithDatabase(&fencing{}, "cache"),
-		"Plimsoll proves that first":                                      planWithDatabase(&fencing{}),
+		"without the fence, the test shares cache":           planWithDatabase(&fencing{}, "cache"),
+		"Plimsoll proves that first":                         planWithDatabase(&fencing{}),
 		"without a fence, nothing stops the copy (no right)": planWithDatabase(unfenced()),
-		"shares   cache.":                                                 planWithDatabase(unfenced(), "cache"),
+		"shares   cache.":                                    planWithDatabase(unfenced(), "cache"),
 	} {
 		text := copyPlan(deployed.Target{}, plan, guessed(t), Estimate{}, nil, true).short.String()
 		if !strings.Contains(text, says) || strings.Contains(text, "no dependency") {
