@@ -102,6 +102,12 @@ func (m memoryTrend) staysWithin(ofRequest, ofLimit float64) bool {
 	if m.Level == 0 {
 		return false
 	}
+	if m.noise > 0 && m.hours() < leastSoak.Hours() && len(m.at) >= growthSamples {
+		// Noise can make the end of a short soak look flat, so the whole soak has to fit too.
+		if whole, _ := riseOf(m.at, m.values, slices.Min[[]float64]); whole*horizon.Hours() > ofRequest {
+			return false
+		}
+	}
 	certain := m.PerHour - m.noise/2
 	exceedsRequest := certain*m.hours() > memoryNoise && certain*steadyHorizon.Hours() > ofRequest
 	return !exceedsRequest && (m.PerHour+m.noise)*horizon.Hours() <= ofLimit
