@@ -49,6 +49,13 @@ func leakLine(r Run) string {
 	return noLeakLine(r, test)
 }
 
+// stillGrows reports whether the test has ended while something grew by more than its noise. The test may be nil.
+func stillGrows(test *trial.LeakTest) bool {
+	return test != nil && slices.ContainsFunc(test.Growth, func(l trial.Leak) bool {
+		return l.Trend == trial.Unclear && l.PerHour >= l.Smallest
+	})
+}
+
 // noLeakLine returns the sentences that say how many requests a leak test has sent, and what it could have seen.
 func noLeakLine(r Run, test *trial.LeakTest) string {
 	text := fmt.Sprintf("No leak showed in %d requests", test.Hits)

@@ -17,9 +17,13 @@ import (
 func addSearch(d *document.Document, r Run) {
 	result, _ := r.ended()
 	d.Why = []string{whyFound(r)}
-	if leak, leaks := result.LeakTest.Leak(); leaks {
+	test := result.LeakTest
+	switch leak, leaks := test.Leak(); {
+	case leaks && result.Verified: // the reason of the result does not name the leak
+		d.Why = append(d.Why, Clean("Container "+leak.String()+". "+leak.Where()))
+	case leaks:
 		d.Why = append(d.Why, Clean(leak.Where()))
-	} else if test := result.LeakTest; result.Verified && test != nil && test.Untested == "" {
+	case result.Verified && test != nil && test.Untested == "" && !stillGrows(test):
 		d.Why = append(d.Why, noLeakLine(r, test))
 	}
 	d.Tables = []document.Table{changesTable(r)}

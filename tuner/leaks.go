@@ -35,8 +35,8 @@ func FollowUp(ctx context.Context, goal trial.Goal, trials []trial.Trial, r tria
 		left -= t.Elapsed
 	}
 	values := soak.Step.Settings
-	if tested := testable(goal, r.Settings); r.Settings != nil && !tested.SameLimits(values) {
-		values = tested // the soak may have had generous memory
+	if recommended := testable(goal, r.Settings); r.Settings != nil && !recommended.SameLimits(values) {
+		values = recommended // the soak may have had generous memory
 	}
 	withCore := withOneCore(goal, values)
 	known := []trial.Trial{underCPUOf(withCore, soak)}
@@ -63,7 +63,32 @@ func FollowUp(ctx context.Context, goal trial.Goal, trials []trial.Trial, r tria
 	if test != nil && more {
 		test.Untested = "the leak test was interrupted, or ran out of time"
 	}
-	return withLeakTest(goal, trials, r, soak, test), nil
+	tested := known[1:]
+	r = withLeakTest(goal, trials, r, soak, noteFailure(test, tested))
+	return withFailedTrial(r, tested), nil
+}
+
+// noteFailure returns the test, which counts as untested if it has had trials and none of them has passed.
+func noteFailure(test *trial.LeakTest, tested []trial.Trial) *trial.LeakTest {
+	hasPassed := slices.ContainsFunc(tested, func(t trial.Trial) bool { return t.Verdict.Judgement == trial.Pass })
+	if test != nil && len(tested) > 0 && !hasPassed {
+		test.Untested = "the leak test failed: " + tested[len(tested)-1].Verdict.Why
+	}
+	return test
+}
+
+// withFailedTrial takes back the confirmation if the values have run out of memory in the leak test. A kill at a higher
+// rate than that of the soak is no failure.
+func withFailedTrial(r trial.Result, tested []trial.Trial) trial.Result {
+	for _, t := range tested {
+		v := t.Verdict
+		if r.Verified && v.Judgement == trial.Fail && v.Culprit != nil && v.Culprit.Resource == trial.Memory {
+			r.Verified = false
+			r.Outcome = trial.NotConfirmed
+			r.Why = "the soak passed, but in the leak test " + v.Why
+		}
+	}
+	return r
 }
 
 // withOneCore returns the settings with each searched CPU limit raised to one core, as far as that is allowed. A limit

@@ -114,3 +114,18 @@ func TestAJobGetsNoLeakTest(t *testing.T) {
 		t.Errorf("%+v, %v", result, err)
 	}
 }
+
+func TestAKillInTheLeakTestConfirmsNothing(t *testing.T) {
+	s, goal := leaking(t, 0)
+	goal.Tuning.Check.MaxSpeedup = 5 // so that a leak test follows
+	r := NewRunner(s, goal.Scenarios, 1)
+	trials, step := searched(t, goal, r)
+	killed := trial.Verdict{Judgement: trial.Fail, Why: "app was OOM-killed"}
+	killed.Culprit = &trial.Limit{Container: "app", Resource: trial.Memory}
+	result, err := tuner.FollowUp(t.Context(), goal, trials, *step.Result, func(s trial.Step) (trial.Trial, error) {
+		return trial.Trial{Step: s, Verdict: killed}, nil
+	})
+	if err != nil || !step.Result.Verified || result.Verified || result.LeakTest.Untested == "" {
+		t.Errorf("%s: %+v, %v", result.Why, result.LeakTest, err)
+	}
+}
