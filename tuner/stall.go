@@ -95,7 +95,7 @@ func (s *search) stallIn(l *limit) *policy.Stall {
 			stall.Survivals = append(stall.Survivals, policy.Survival{
 				Limit: limit, Held: heldOf(t, l.Container), Usual: usual,
 				FullHeap: s.hadFullHeap(t, l.Container), CappedGrowth: cappedGrowth(t, l.Container),
-				Connections: t.Observation.Stall.Connections,
+				Connections: t.Observation.Stall.Connections, Waiting: t.Observation.MostWaiting(),
 			})
 		case l.isBlamedBy(t):
 			stall.FailedAt = max(stall.FailedAt, limit)

@@ -2,6 +2,7 @@ package policy
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -19,6 +20,8 @@ const (
 	wideMargin = float64(256 * scenarios.MiB)
 	// wholeBacklog is how many times more memory may grow after a stall if the dependencies get the whole backlog.
 	wholeBacklog = 3
+	// moreWaiting is by how many standard deviations more requests may wait in production than in the test.
+	moreWaiting = 2
 	// heapStep multiplies a limit that has failed in a stall, if the heap follows the limit.
 	heapStep = 2
 )
@@ -46,6 +49,8 @@ type Survival struct {
 	CappedGrowth float64
 	// Connections is how many the Pod had to its dependencies during the stall.
 	Connections int
+	// Waiting is the most requests that waited at once.
+	Waiting int
 }
 
 // roomForStall returns a minimum for the memory limit, with room for the requests that wait in the container while its
@@ -134,7 +139,7 @@ func (c container) stepAboveStall() need {
 }
 
 // limitAfter returns the limit for the peak of a stall that the container has survived. What the stall has added also
-// has to fit on top of a Pod whose caches are full, and it is more if a dependency was spared some of the backlog.
+// has to fit on top of a Pod whose caches are full, and a real backlog may take more than the tested one.
 func (c container) limitAfter(s Survival) need {
 	usual := s.Usual
 	if s.FullHeap {
@@ -146,18 +151,19 @@ func (c container) limitAfter(s Survival) need {
 	if c.text(peak) != c.text(s.Held) {
 		why = "a stall adds " + c.text(added) + " to its " + c.text(c.heldBeforeStall())
 	}
-	spared := c.sparedIn(s)
-	if spared >= float64(scenarios.MiB) {
-		why += ", and a backlog may add " + c.text(spared)
+	backlog := c.sparedIn(s)
+	backlog += (added + backlog) * s.moreByChance()
+	if backlog >= float64(scenarios.MiB) {
+		why += ", and a backlog may add " + c.text(backlog)
 	}
 	switch {
 	case !s.FullHeap:
-		limit := (peak+spared)*(1+c.headroom) + c.Files + c.Shared
+		limit := (peak+backlog)*(1+c.headroom) + c.Files + c.Shared
 		return c.roundedUp(trial.FromPileUp, limit, "%s%s", why, c.marginsText())
 	case c.restIsFixed():
 		return need{}
 	}
-	rest := c.besideHeap() + added + spared
+	rest := c.besideHeap() + added + backlog
 	limit := c.limitWithRoomForHeap(0, rest*(1+c.headroom)+c.Files)
 	return exactly(trial.FromPileUp, limit, "it needs %s beside its heap in a stall%s%s",
 		c.text(rest), c.headroomAndFilesText(), c.fullHeapText(limit))
@@ -172,6 +178,15 @@ func (c container) sparedIn(s Survival) float64 {
 		factor = max(factor, float64(s.Connections)/float64(admitted))
 	}
 	return (factor - 1) * s.CappedGrowth
+}
+
+// moreByChance returns the share by which more requests may wait in another stall. Real requests arrive at random, so
+// their number varies by its square root, which exceeds the headroom if only a few dozen wait.
+func (s Survival) moreByChance() float64 {
+	if s.Waiting == 0 {
+		return 0
+	}
+	return moreWaiting / math.Sqrt(float64(s.Waiting))
 }
 
 // orLastSurvived returns the limit of the last stall that the container has survived, if that limit is close to the

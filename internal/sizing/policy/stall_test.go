@@ -73,6 +73,30 @@ func TestEachForkedWorkerMayGrowAfterAStall(t *testing.T) {
 	}
 }
 
+func TestALimitHasRoomForRequestsThatArriveAtRandom(t *testing.T) {
+	const stalls, addedMi = 2000, 400
+	random := rand.New(rand.NewPCG(1, 2))
+	for _, waiting := range []int{10, 40, 200} {
+		evidence := uses100(survived(4096, 100+addedMi))
+		evidence.Stall.Survivals[0].Waiting = waiting
+		limit := Size(having(scenarios.KeepLimit, 0, 0), evidence).Limit
+		kills := 0
+		for range stalls {
+			arrived := 0
+			for at := random.ExpFloat64(); at < float64(waiting); at += random.ExpFloat64() {
+				arrived++
+			}
+			if int64(100+addedMi*arrived/waiting)*mi > limit.Amount {
+				kills++
+			}
+		}
+		if kills > stalls/100 || limit.Amount > 2*(100+addedMi)*mi {
+			t.Errorf("%d waited in the test: %d of %d stalls kill at %dMi: %s",
+				waiting, kills, stalls, limit.Amount/mi, limit.Why())
+		}
+	}
+}
+
 func TestAQuotaDemandsALimitBesideARequest(t *testing.T) {
 	for _, raiseOnly := range []bool{false, true} {
 		g := having(scenarios.KeepLimit, 128, 0)

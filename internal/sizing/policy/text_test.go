@@ -38,6 +38,7 @@ func TestTheArithmeticOfAReasonGivesItsAmount(t *testing.T) {
 		e.Shared = sometimes(50)
 		survival := Survival{Limit: 4096 * mi, Held: need*mi + sometimes(200), Usual: need*mi - sometimes(20)}
 		survival.CappedGrowth = sometimes(30)
+		survival.Waiting = random.IntN(100)
 		if random.IntN(2) == 0 {
 			e.Heap = &trial.Heap{Source: "a flag", Least: 300 * mi, Fillable: true}
 			survival.FullHeap = true
