@@ -9,6 +9,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -89,7 +90,8 @@ func whyChecked(r Run) string {
 	case c.FailsBy(baseline.Regression):
 		return "This version is worse than the baseline, by more than the noise."
 	case c.Judgement != trial.Pass:
-		return "Cause: " + firstWords(c.Why, math.MaxInt) + "." // which may begin with the name of a container
+		// The cause keeps its first letter, because the cause may begin with the name of a container.
+		return "Cause: " + strings.TrimSuffix(fault.InOneLine(c.Why), ".") + "."
 	case r.Next != nil && known:
 		return fmt.Sprintf("Every SLO held in one short trial: %s, with a p99 of %s.", perPod(r.Goal, last.Observation.Load.Throughput), units.Time(p99.Time))
 	}

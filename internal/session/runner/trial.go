@@ -6,9 +6,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload"
@@ -121,7 +121,7 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 	switch {
 	case errors.Is(err, ErrUnexpected):
 		wrong, _ := errors.AsType[wrongAnswers](err)
-		return trial.Observation{Start: t.applied, Refused: wrong.kinds, Invalid: []trial.Doubt{{Kind: trial.HitsRefused, Text: inOneLine(err.Error())}}}, nil
+		return trial.Observation{Start: t.applied, Refused: wrong.kinds, Invalid: []trial.Doubt{{Kind: trial.HitsRefused, Text: fault.InOneLine(err.Error())}}}, nil
 	case err != nil:
 		return trial.Observation{}, fmt.Errorf("load: %w", err)
 	}
@@ -147,16 +147,4 @@ func (r *Runner) tell(p Progress) {
 	if r.Progress != nil {
 		r.Progress(p)
 	}
-}
-
-// inOneLine makes the lines of a message sentences of one line.
-func inOneLine(text string) string {
-	one := ""
-	for line := range strings.Lines(text) {
-		if one != "" && !strings.HasSuffix(one, ":") && !strings.HasSuffix(one, ".") {
-			one += "."
-		}
-		one = strings.TrimSpace(one + " " + strings.Join(strings.Fields(line), " "))
-	}
-	return one
 }

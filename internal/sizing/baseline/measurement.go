@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -269,5 +268,5 @@ func (m *Measurement) giveUp(why error) {
 	m.CloseBefore()
 	m.Versus.Stage = Unusable
 	m.Versus.Trials = nil
-	m.Versus.WhyAlone = strings.Join(strings.Fields(fault.Message(why)), " ")
+	m.Versus.WhyAlone = fault.InOneLine(fault.Message(why))
 }
