@@ -3,6 +3,7 @@ package reports
 import (
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
@@ -62,8 +63,12 @@ func differenceChange(d baseline.Difference) string {
 	if d.Worse {
 		word = "worse"
 	}
+	size := d.Size(d.Change)
+	if strings.HasPrefix(size, ">") { // a lower bound needs neither a sign nor a second bound
+		return size + " " + word
+	}
 	if d.AtLeast {
 		sign = "≥ " + sign
 	}
-	return sign + d.Size(d.Change) + " " + word
+	return sign + size + " " + word
 }
