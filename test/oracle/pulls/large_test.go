@@ -32,9 +32,9 @@ func unchangedIn(a application) pullRequest {
 	return pullRequest{name: a.name + "-same", kind: unchanged, large: &a}
 }
 
-// largeTraffic is the scenario file of an application.
+// largeTraffic is the scenario file of an application. Its startup is the shortest that Plimsoll writes into a file.
 const largeTraffic = `version: 1
-workload: {kind: kubernetes, object: deploy/%[1]s, port: 8080, containers: [{name: %[1]s}]}
+workload: {kind: kubernetes, object: deploy/%[1]s, port: 8080, startup: 2m, containers: [{name: %[1]s}]}
 traffic:
   headers: {X-Customer: {value: %[4]s, secret: true}}
   hits: [{name: page, path: %[2]s}]
