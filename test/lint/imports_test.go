@@ -157,12 +157,13 @@ var mayImport = map[string][]string{
 		"session/event", "session/subject",
 		"operator/api", "operator/policy", "operator/archive", "session/cluster/load", "sizing/baseline", "loadgen",
 		"workload/kube/copies", "workload/kube/deployed"},
-	"session/event":  {"trial", "autoscaling", "store/runlog", "reports", "session/runner"},
-	"session/runner": {"workload/group", "display/redact", "scenarios", "trial", "trial/metric", "sizing/runtimes", "autoscaling", "observer", "loadgen", "workload"},
+	"session/event": {"trial", "autoscaling", "store/runlog", "reports", "session/runner"},
+	"session/runner": {"fault", "workload/group", "display/redact", "scenarios", "trial", "trial/metric",
+		"sizing/runtimes", "autoscaling", "observer", "loadgen", "workload"},
 	"reports": {"display/document", "display/printable", "scenarios", "display/units", "trial", "trial/metric",
 		"sizing/baseline", "autoscaling", "autoscaling/replay", "sizing/capacity", "sizing/envelope", "store/oldkeys",
 		"display/shell", "sizing/ranking", "sizing/policy",
-		"sizing/choices"},
+		"sizing/choices", "fault"},
 }
 
 // unrestricted folders may import everything.
