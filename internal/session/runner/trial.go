@@ -121,7 +121,8 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 	switch {
 	case errors.Is(err, ErrUnexpected):
 		wrong, _ := errors.AsType[wrongAnswers](err)
-		return trial.Observation{Start: t.applied, Refused: wrong.kinds, Invalid: []trial.Doubt{{Kind: trial.HitsRefused, Text: fault.InOneLine(err.Error())}}}, nil
+		doubt := trial.Doubt{Kind: trial.HitsRefused, Text: fault.InOneLine(err.Error())}
+		return trial.Observation{Start: t.applied, Refused: wrong.kinds, Invalid: []trial.Doubt{doubt}}, nil
 	case err != nil:
 		return trial.Observation{}, fmt.Errorf("load: %w", err)
 	}
