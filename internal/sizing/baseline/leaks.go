@@ -27,16 +27,17 @@ func (g Goal) trialsBefore() []trial.Trial {
 }
 
 // nextForLeaks returns the next trial of the leak test, or false if none is due. A first answer follows up only what
-// would run out soon.
+// would run out soon. So does a check that has failed already, because such a leak may be the cause of the failure.
 func (g Goal) nextForLeaks(trials []trial.Trial, elapsed time.Duration) (trial.Step, bool) {
 	others, tested := SplitOffLeakTest(trials)
 	test := g.JudgeLeaks(trials, g.trialsBefore(), false)
 	_, leaks := test.Leak()
-	if test == nil || (!leaks && g.isAnswered(others)) {
+	if test == nil || (!leaks && settled(others)) {
 		return trial.Step{}, false
 	}
+	needsUrgency := isKind[Quick](g) || (!leaks && g.isAnswered(others))
 	isUrgent := func(l trial.Leak) bool { return l.Steady && runsOutSoon(l) }
-	if isKind[Quick](g) && len(tested) == 0 && !slices.ContainsFunc(test.Growth, isUrgent) {
+	if needsUrgency && len(tested) == 0 && !slices.ContainsFunc(test.Growth, isUrgent) {
 		return trial.Step{}, false
 	}
 	const aroundTrial = 30 * time.Second

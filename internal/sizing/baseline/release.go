@@ -79,8 +79,8 @@ func (g Goal) needsAnother(ran []trial.Trial) bool {
 	return !(isCompared && servedNothing(failed[0]))
 }
 
-// isAnswered reports whether no further trial can change the verdict or its cause. Memory above its request may still
-// turn out to be a leak, and a version before that is measured later may still have the same risk.
+// isAnswered reports whether no further scenario can change the verdict or its cause. Memory above its request may
+// still turn out to be a leak, and a version before that is measured later may still have the same risk.
 func (g Goal) isAnswered(trials []trial.Trial) bool {
 	if settled(trials) {
 		return true

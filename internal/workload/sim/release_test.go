@@ -170,6 +170,10 @@ func TestAReleaseAnswersForWhatItChanges(t *testing.T) {
 		"a missed SLO": {after: repliesIn(400 * time.Millisecond), fails: baseline.Failed, worse: "as long"},
 		"an SLO that both miss": {before: repliesIn(300 * time.Millisecond), after: repliesIn(300 * time.Millisecond),
 			shared: "p99"},
+		"a leak that also costs CPU": {after: both(usesCPU(250), leaksBy(1024, 0)), fails: baseline.Growth,
+			worse: "CPU"},
+		"a cache that also costs CPU": {after: both(usesCPU(250), leaksBy(1024, 55)), fails: baseline.TooSmall,
+			worse: "CPU", searches: true},
 		"a leak behind that SLO": {before: repliesIn(300 * time.Millisecond),
 			after: both(repliesIn(300*time.Millisecond), leaksBy(200, 0)), fails: baseline.Growth, shared: "p99"},
 	} {
