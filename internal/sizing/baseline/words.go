@@ -141,9 +141,13 @@ func tooLargeText(f Finding, request, limit int64, used float64) string {
 
 // ClearChange returns the clause that says what has got worse most clearly, such as "replies take 14 times as long".
 // It returns "" if nothing has. The resource that has failed the check weighs most, and then CPU, because more CPU also
-// makes replies slower.
+// makes replies slower. A request that got an error counts as one that timed out, so in a check that fails by errors,
+// a lower bound of the response time says nothing about the speed.
 func (c Check) ClearChange() string {
-	worse := slices.DeleteFunc(slices.Clone(c.Differences), func(d Difference) bool { return !d.Worse })
+	failsByErrors := c.FailsBy(Failed) && c.Findings[0].Mode == trial.Errors
+	worse := slices.DeleteFunc(slices.Clone(c.Differences), func(d Difference) bool {
+		return !d.Worse || (d.AtLeast && failsByErrors)
+	})
 	weights := map[string]float64{CPUPerHit: 2, P50: 1, WorkingSet: 0.5, P99: 0.1}
 	weight := func(d Difference) float64 {
 		if c.hasError() && d.Metric == usageMetric[c.Findings[0].Resource] {
