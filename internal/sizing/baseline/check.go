@@ -99,6 +99,9 @@ func (g Goal) assess(trials []trial.Trial, stopped error) (_ Check, doubt string
 		c.findTooLarge(g, trials)
 	}
 	c.sortFindings()
+	if c.hasError() && c.LeakTest != nil && c.LeakTest.Untested == noTimeForLeakTest {
+		c.LeakTest.Untested = failedBeforeLeakTest
+	}
 	return c, doubt
 }
 

@@ -64,6 +64,12 @@ func ranOutOfMemory(t trial.Trial) bool {
 	return isFinal(t) && t.Verdict.Culprit != nil && t.Verdict.Culprit.Resource == trial.Memory
 }
 
+// These are the reasons why a leak test that was due has not run.
+const (
+	noTimeForLeakTest    = "there was no time for the leak test"
+	failedBeforeLeakTest = "the check had already failed"
+)
+
 // findLeaks adds the result of the leak test to the check. Any other failure than a lack of memory may come from the
 // collections in that test, which production does not have. doubt is set if a leak that fails no check is urgent.
 func (c *Check) findLeaks(g Goal, all []trial.Trial) (doubt string) {
@@ -78,7 +84,7 @@ func (c *Check) findLeaks(g Goal, all []trial.Trial) (doubt string) {
 		return "" // the soak's own verdict says what it could not rule out
 	}
 	if _, isDue := g.NextLeakTrial(all, g.trialsBefore()); isDue && len(tested) == 0 {
-		test.Untested = "there was no time for the leak test"
+		test.Untested = noTimeForLeakTest
 	} else if n := len(tested); n > 0 && len(judgedAs(trial.Pass, tested)) == 0 && !leaks {
 		test.Untested = "the leak test failed: " + tested[n-1].Verdict.Why
 	}

@@ -174,6 +174,8 @@ func TestAReleaseAnswersForWhatItChanges(t *testing.T) {
 			worse: "CPU"},
 		"a cache that also costs CPU": {after: both(usesCPU(250), leaksBy(1024, 55)), fails: baseline.TooSmall,
 			worse: "CPU", searches: true},
+		"a slow cache that also costs CPU": {before: faster, after: both(faster, usesCPU(250), leaksBy(30, 40)),
+			fails: baseline.TooSmall, worse: "CPU", searches: true},
 		"a leak behind that SLO": {before: repliesIn(300 * time.Millisecond),
 			after: both(repliesIn(300*time.Millisecond), leaksBy(200, 0)), fails: baseline.Growth, shared: "p99"},
 	} {
@@ -193,6 +195,9 @@ func TestAReleaseAnswersForWhatItChanges(t *testing.T) {
 				if (*got == "") != (want == "") || !strings.Contains(*got, want) {
 					t.Errorf("got %q, want %q", *got, want)
 				}
+			}
+			if test := check.LeakTest; test != nil && strings.Contains(test.Untested, "no time") {
+				t.Errorf("the leak test had time, but says: %s", test.Untested)
 			}
 			if got := check.NeedsHigherValues(trials); got != c.searches {
 				t.Errorf("a search follows: %v", got)
