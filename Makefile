@@ -56,9 +56,6 @@ integration: ## Everyday: the tests that need a cluster or other programs; as ro
 SCRIPTS = .ci/run $(shell git ls-files '*.sh' ':!test/oracle/services' ':!test/oracle/envelope' ':!internal/ci')
 SCRIPT_PARTS = $(shell git ls-files 'internal/ci/*.sh' ':!internal/ci/check.sh' ':!internal/ci/install_release.sh')
 
-LINT_PAGE = npx --yes --loglevel=error eslint@8.57.1 -c test/grpc/testdata/.eslintrc.json --env browser reports/page/team.js \
-  && npx --yes --loglevel=error -p typescript@5.6.3 tsc --allowJs --checkJs --noEmit --strict --target es2022 reports/page/team.js
-
 lint: ## Everyday: the linters of each language, apidiff, and the rules on imports and links
 	@files=$$(gofmt -l $$($(GO) list -f '{{.Dir}}' ./...)); \
 	if [ -n "$$files" ]; then echo "not formatted, run gofmt -w on:"; echo "$$files"; exit 1; fi
@@ -71,9 +68,7 @@ lint: ## Everyday: the linters of each language, apidiff, and the rules on impor
 	  else [ "$$CI" != true ]; fi
 	@if test/need.sh rubocop rubocop; then rubocop --lint --disable-pending-cops --format quiet test/workers/apps scenarios; else [ "$$CI" != true ]; fi
 	@if test/need.sh php php-cli; then git ls-files 'test/oracle/apps/*.php' | xargs -n1 php -l; else [ "$$CI" != true ]; fi
-	@if test/need.sh npx npm; then npx --yes --loglevel=error eslint@8.57.1 test/grpc/testdata; else [ "$$CI" != true ]; fi
-	@if test/need.sh npx npm; then npx --yes --loglevel=error eslint@8.57.1 test/oracle/starters test/oracle/visits; else [ "$$CI" != true ]; fi
-	@if test/need.sh npx npm; then $(LINT_PAGE); else [ "$$CI" != true ]; fi
+	@if test/need.sh npm npm; then test/tools/javascript/lint.sh; else [ "$$CI" != true ]; fi
 	$(GO) -C test/tools run ./apidiff ../..
 	$(GO) test -count=1 ./test/lint
 	@$(GO) mod tidy -diff >/dev/null || { echo "go.mod is not tidy, run: go mod tidy"; exit 1; }

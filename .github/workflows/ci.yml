@@ -37,6 +37,9 @@ jobs:
         with:
           go-version-file: go.mod
           cache: false # it does not see what root compiles
+      - uses: actions/setup-node@2028fbc5c25fe9cf00d9f06a71cc4710d4507903 # v6.0.0
+        with:
+          node-version: 26
       - uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
         with:
           path: /var/tmp/cache/go-build

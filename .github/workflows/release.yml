@@ -21,7 +21,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
         with:
-          go-version: "1.26" # that of go.mod, with its newest security fixes
+          go-version: "1.27" # that of go.mod, with its newest security fixes
           check-latest: true
           cache: false # nothing that another workflow wrote gets into a release
       - uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2

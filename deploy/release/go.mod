@@ -1,7 +1,7 @@
 // The tools of `make release`, in a module of their own, so that go.mod holds only what Plimsoll itself needs.
 module github.com/plimsoll/plimsoll/deploy/release
 
-go 1.26.4
+go 1.27.0
 
 tool (
 	github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod

@@ -35,7 +35,7 @@ func (i Install) steps() (script, variables, image string) {
 		return part("install_git.sh"),
 			fmt.Sprintf("PLIMSOLL_FROM: %q # a Git address\nPLIMSOLL_VERSION: %q # the commit, tag or branch to build",
 				i.From, cmp.Or(i.Version, "HEAD")),
-			"golang:1.26-bookworm # or any other that builds your service and has git and Go"
+			"golang:1.27-bookworm # or any other that builds your service and has git and Go"
 	}
 	variables = fmt.Sprintf("PLIMSOLL_FROM: %q # a .tar.gz that holds plimsoll", i.From)
 	return part("install_package.sh"), variables, image

@@ -84,7 +84,7 @@ func (p *Prometheus) ask(ctx context.Context, query string) (model.Value, error)
 	if err != nil {
 		return nil, err
 	}
-	value, warnings, err := prometheus.NewAPI(sender{client, p}).Query(ctx, query, time.Time{})
+	value, warnings, _, err := prometheus.NewAPI(sender{client, p}).Query(ctx, query, time.Time{})
 	if err == nil && value == nil {
 		err = errors.New("its answer has no result")
 	}

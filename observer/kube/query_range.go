@@ -19,7 +19,8 @@ func (p *Prometheus) QueryRange(ctx context.Context, expression string, from, to
 	if err != nil {
 		return nil, p.failed("", err)
 	}
-	value, warnings, err := prometheus.NewAPI(sender{client, p}).QueryRange(ctx, expression, prometheus.Range{Start: from, End: to, Step: step})
+	period := prometheus.Range{Start: from, End: to, Step: step}
+	value, warnings, _, err := prometheus.NewAPI(sender{client, p}).QueryRange(ctx, expression, period)
 	if err := cmp.Or(err, p.whole(warnings)); err != nil {
 		return nil, p.failed(expression, err)
 	}

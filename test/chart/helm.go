@@ -30,7 +30,7 @@ func PathWithHelm(t *testing.T) string {
 	if _, err := os.Stat(filepath.Join(prefix, "bin", "helm")); err != nil {
 		install := exec.CommandContext(t.Context(), "micromamba", "create", "-y", "-q", "-p", prefix, "-c", "conda-forge", "kubernetes-helm")
 		if _, err := exec.LookPath("micromamba"); err != nil { // compiling takes some minutes
-			install = exec.CommandContext(t.Context(), "go", "install", "helm.sh/helm/v3/cmd/helm@v3.19.0")
+			install = exec.CommandContext(t.Context(), "go", "install", "helm.sh/helm/v4/cmd/helm@v4.3.3")
 			install.Env = append(os.Environ(), "GOBIN="+filepath.Join(prefix, "bin"))
 		}
 		if out, err := install.CombinedOutput(); err != nil {

@@ -611,7 +611,7 @@ func TestStageStaysGreen(t *testing.T) {
 func TestStageOfARealService(t *testing.T) {
 	tier.E2E(t)
 	newFolder(t, "check.yaml") // skips if no cgroup can be written
-	files := map[string]string{"go.mod": "module example.com/signer\n\ngo 1.26\n"}
+	files := map[string]string{"go.mod": "module example.com/signer\n\ngo 1.27\n"}
 	for _, name := range []string{"main.go", "scenarios.yaml"} {
 		text, err := os.ReadFile(filepath.Join("testdata", "service", name))
 		if err != nil {

@@ -45,7 +45,7 @@ func TestStageJudgesVersions(t *testing.T) {
 		t.Run(fmt.Sprint(lane), func(t *testing.T) {
 			t.Parallel()
 			f, began := newForge(t), time.Now()
-			r := newRepository(t, "github", "go build -o server .", map[string]string{"go.mod": "module example.com/server\n\ngo 1.26\n", "main.go": string(source), "scenarios.yaml": file})
+			r := newRepository(t, "github", "go build -o server .", map[string]string{"go.mod": "module example.com/server\n\ngo 1.27\n", "main.go": string(source), "scenarios.yaml": file})
 			if j := r.github(t, f, "push"); !strings.Contains(r.git(t, "ls-remote", "origin"), "refs/heads/plimsoll-baseline") {
 				t.Fatalf("no baseline; exit code %d\n%s", j.code, j.printed)
 			}

@@ -1,7 +1,7 @@
 // The tools of `make test` and `make lint`, in a module of their own, so that go.mod holds only what Plimsoll itself needs.
 module github.com/plimsoll/plimsoll/test/tools
 
-go 1.26.0
+go 1.27.0
 
 tool (
 	github.com/gordonklaus/ineffassign
@@ -12,8 +12,8 @@ tool (
 )
 
 require (
-	golang.org/x/exp v0.0.0-20260529124908-c761662dc8c9
-	golang.org/x/tools v0.51.0
+	golang.org/x/exp v0.0.0-20261211212107-2c960c75c82f
+	golang.org/x/tools v0.54.0
 )
 
 require (
@@ -35,9 +35,9 @@ require (
 	github.com/robfig/cron/v3 v3.0.1 // indirect
 	go.yaml.in/yaml/v4 v4.0.0-rc.3 // indirect
 	golang.org/x/exp/typeparams v0.0.0-20231108232855-2478ac86f678 // indirect
-	golang.org/x/mod v0.41.0 // indirect
-	golang.org/x/sync v0.23.0 // indirect
-	golang.org/x/sys v0.48.0 // indirect
+	golang.org/x/mod v0.44.0 // indirect
+	golang.org/x/sync v0.25.0 // indirect
+	golang.org/x/sys v0.51.0 // indirect
 	golang.org/x/term v0.35.0 // indirect
 	golang.org/x/text v0.17.0 // indirect
 	gotest.tools/gotestsum v1.13.0 // indirect

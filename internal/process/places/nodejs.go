@@ -64,9 +64,8 @@ func (c nodeCall) function(folder string) (_ nodeFunction, hasFile bool) {
 	file, _, _ := strings.Cut(strings.TrimPrefix(c.CallFrame.URL, "file://"), "?")
 	f := nodeFunction{name: cmp.Or(c.CallFrame.FunctionName, "an anonymous function"), file: path.Base(file)}
 	f.line = c.CallFrame.LineNumber + 1
-	const modules = "/node_modules/"
-	if at := strings.LastIndex(file, modules); at >= 0 {
-		f.file = file[at+len(modules):]
+	if _, inModule, found := strings.CutLast(file, "/node_modules/"); found {
+		f.file = inModule
 		parts := strings.SplitN(f.file, "/", 3)
 		f.module = parts[0]
 		if strings.HasPrefix(f.module, "@") && len(parts) > 1 {

@@ -7,9 +7,10 @@ import (
 	"os"
 	"slices"
 
-	"helm.sh/helm/v3/pkg/chart/loader"
-	"helm.sh/helm/v3/pkg/chartutil"
-	"helm.sh/helm/v3/pkg/engine"
+	"helm.sh/helm/v4/pkg/chart/common"
+	"helm.sh/helm/v4/pkg/chart/common/util"
+	"helm.sh/helm/v4/pkg/chart/v2/loader"
+	"helm.sh/helm/v4/pkg/engine"
 )
 
 func main() {
@@ -30,13 +31,13 @@ func render(release, path string, files []string) error {
 	}
 	merged := map[string]any{}
 	for _, file := range files {
-		values, err := chartutil.ReadValuesFile(file)
+		values, err := common.ReadValuesFile(file)
 		if err != nil {
 			return err
 		}
-		merged = chartutil.MergeTables(values, merged) // the later file wins
+		merged = util.MergeTables(values, merged) // the later file wins
 	}
-	values, err := chartutil.ToRenderValues(chart, merged, chartutil.ReleaseOptions{Name: release, Namespace: "default"}, nil)
+	values, err := util.ToRenderValues(chart, merged, common.ReleaseOptions{Name: release, Namespace: "default"}, nil)
 	if err != nil {
 		return err
 	}

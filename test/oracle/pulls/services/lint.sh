@@ -18,16 +18,6 @@ has() {
   installs test/need.sh "$@"
 }
 
-if has npx npm; then
-  for service in nodejs fastify express; do
-    npx --yes --loglevel=error eslint@8.57.1 -c test/oracle/starters/.eslintrc.json $services/$service
-    own=$work/$service
-    mkdir -p $own
-    cp $services/$service/{package.json,server.js} $own
-    npm install --prefix $own --include=dev --ignore-scripts --no-audit --no-fund --loglevel=error >/dev/null
-    (cd $own && npx tsc --allowJs --checkJs --noEmit --strict --skipLibCheck --target es2022 --module node16 server.js)
-  done
-fi
 if has /usr/bin/mypy mypy && has /usr/bin/flask python3-flask; then
   /usr/bin/mypy --strict --no-error-summary --cache-dir $work/mypy $services/python/stock.py
 fi
