@@ -220,7 +220,8 @@ func (h *stagedHit) overHTTP2(request *http.Request) (*http.Response, error) {
 			waiting = false
 		case <-time.After(goAwayLook):
 		}
-		if conn.Available() == 0 {
+		// A connection that was closed before its first request still counts as available.
+		if conn.Err() != nil || conn.Available() == 0 {
 			h.gate.drop()
 			return nil, errDropped
 		}
