@@ -111,7 +111,7 @@ func (a *app) writeFlags(b *strings.Builder, c *cobra.Command) {
 				flags.AddFlag(&shown)
 			}
 		})
-		section(b, heading, flags.FlagUsagesWrapped(width))
+		section(b, heading, flagUsages(flags, width))
 	}
 	also := "--report-dir, --quiet and others"
 	if c.Flags().Lookup("kubeconfig") != nil {
@@ -123,6 +123,20 @@ func (a *app) writeFlags(b *strings.Builder, c *cobra.Command) {
 	}
 }
 
+// flagUsages returns the help of the flags. It leaves out the "[=true|false]" that pflag writes after each boolean
+// flag, which would narrow the column of the explanations.
+func flagUsages(flags *pflag.FlagSet, width int) string {
+	plain := pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags.VisitAll(func(f *pflag.Flag) {
+		shown := *f
+		if f.Value.Type() == "bool" {
+			shown.Value = struct{ pflag.Value }{f.Value} // hides the method IsBoolFlag
+		}
+		plain.AddFlag(&shown)
+	})
+	return plain.FlagUsagesWrapped(width)
+}
+
 // optionsCommand explains the flags that the help of commands leaves out.
 func (a *app) optionsCommand() *cobra.Command {
 	return &cobra.Command{
@@ -132,7 +146,7 @@ func (a *app) optionsCommand() *cobra.Command {
 		Args:   cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			_, err := fmt.Fprintf(a.Out, "Flags of all commands:\n%s\nFlags of kubectl, for commands that talk to a cluster:\n%s",
-				c.Root().PersistentFlags().FlagUsagesWrapped(helpWidth), kubectlFlags().FlagUsagesWrapped(helpWidth))
+				flagUsages(c.Root().PersistentFlags(), helpWidth), flagUsages(kubectlFlags(), helpWidth))
 			return err
 		},
 	}
