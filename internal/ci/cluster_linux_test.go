@@ -18,6 +18,7 @@ import (
 // of --before holds. As Plimsoll, it exits with the code in the file "code".
 const recordingProgram = `#!/bin/sh
 echo "called: ${0##*/} $*"
+case $* in *"--config -") cat >/dev/null ;; esac # or the writer may get a SIGPIPE
 [ "$1" = check ] || exit 0
 echo "## The findings of $(cat version), with the token '$API_TOKEN'" >plimsoll-report/comment.md
 while [ $# -gt 0 ]; do
