@@ -50,11 +50,11 @@ func jsonRow(line []byte) (names []string, values map[string]string, err error) 
 	for in.More() {
 		key, err := in.Token()
 		if err != nil {
-			return nil, nil, fmt.Errorf("not JSON: %w", err)
+			return nil, nil, brokenRow(err)
 		}
 		val, err := in.Token()
 		if err != nil {
-			return nil, nil, fmt.Errorf("not JSON: %w", err)
+			return nil, nil, brokenRow(err)
 		}
 		name := key.(string) // the decoder accepts nothing else as a key
 		if _, nested := val.(json.Delim); nested || val == nil {
@@ -63,12 +63,17 @@ func jsonRow(line []byte) (names []string, values map[string]string, err error) 
 		names, values[name] = append(names, name), fmt.Sprint(val)
 	}
 	if _, err := in.Token(); err != nil {
-		return nil, nil, fmt.Errorf(`not JSON: %w; each line must be a whole object, as "jq -c" prints them`, err)
+		return nil, nil, brokenRow(err)
 	}
 	if len(bytes.TrimSpace(line[in.InputOffset():])) > 0 {
 		return nil, nil, errors.New("more than one JSON value in the line")
 	}
 	return names, values, nil
+}
+
+// brokenRow returns the error for a line that begins as an object, but is not valid JSON.
+func brokenRow(err error) error {
+	return fmt.Errorf(`not JSON: %w; each line must be a whole object, as "jq -c" prints them`, err)
 }
 
 func sameKeys(first, names []string, values map[string]string) error {

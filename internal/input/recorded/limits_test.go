@@ -45,26 +45,27 @@ func tooMuch() map[string]io.Reader {
 		aliases += fmt.Sprintf("a%d: &a%[1]d [*a%d, *a%[2]d]\n", i+1, i)
 	}
 	return map[string]io.Reader{
-		"line 1: it is larger than the limit of 1 MiB":                  endless("", "x"),
-		"entry 1: it is larger than the limit of 30 MiB; save the HAR":  endless(`{"log": {"entries": [{"a": "`, "x"),
-		"JSON entry 1: it is larger than the limit of 30 MiB":           endless(`[{"a": "`, "x"),
-		"the HAR file is damaged: entry 1: invalid character '[' excee": endless(`{"log": {"entries": [{"a": `, "["),
-		"it is larger than the limit of 32 MiB":                         endless("openapi: 3.0.0\n", "#\n"),
-		"it is larger than the limit of 4 MiB":                          endless("curl a\n", "#\n"),
-		"more than 200 levels":                                          strings.NewReader(`{"openapi": "3.0.0", "a": ` + strings.Repeat("[", 300) + strings.Repeat("]", 300) + "}"),
-		"more than a million values":                                    strings.NewReader(aliases),
-		"nested too deeply":                                             strings.NewReader("curl " + strings.Repeat("$(a ", 1e6)),
-		"its variables make it more than 16 MiB":                        strings.NewReader("curl a\nA=x\n" + strings.Repeat("A=$A$A\n", 99)),
+		"line 1: it is larger than the limit of 1 MiB":                 endless("", "x"),
+		"entry 1: it is larger than the limit of 30 MiB; save the HAR": endless(`{"log": {"entries": [{"a": "`, "x"),
+		"JSON entry 1: it is larger than the limit of 30 MiB":          endless(`[{"a": "`, "x"),
+		"the HAR file is damaged: entry 1: exceeded max depth":         endless(`{"log": {"entries": [{"a": `, "["),
+		"it is larger than the limit of 32 MiB":                        endless("openapi: 3.0.0\n", "#\n"),
+		"it is larger than the limit of 4 MiB":                         endless("curl a\n", "#\n"),
+		"more than 200 levels":                                         strings.NewReader(`{"openapi": "3.0.0", "a": ` + strings.Repeat("[", 300) + strings.Repeat("]", 300) + "}"),
+		"more than a million values":                                   strings.NewReader(aliases),
+		"nested too deeply":                                            strings.NewReader("curl " + strings.Repeat("$(a ", 1e6)),
+		"its variables make it more than 16 MiB":                       strings.NewReader("curl a\nA=x\n" + strings.Repeat("A=$A$A\n", 99)),
 	}
 }
 
+// The buffers that a json.Decoder allocates for the largest entry add up to 128 MiB.
 func TestTooMuchIsRefusedInLittleMemory(t *testing.T) {
 	for says, file := range tooMuch() {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		_, err := Read([]string{"-"}, file, Options{})
 		runtime.ReadMemStats(&after)
-		if used := (after.TotalAlloc - before.TotalAlloc) >> 20; err == nil || !strings.Contains(err.Error(), says) || used > 100 {
+		if used := (after.TotalAlloc - before.TotalAlloc) >> 20; err == nil || !strings.Contains(err.Error(), says) || used > 150 {
 			t.Errorf("%.200v, with %d MiB; want %q", err, used, says)
 		}
 	}

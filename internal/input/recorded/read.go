@@ -25,7 +25,7 @@ const (
 	maxLine   = 1 << 20
 	maxTarget = 16 << 10
 	maxBody   = 8 << 20
-	// maxEntry is just below a size at which a json.Decoder doubles its buffer.
+	// An entry of maxEntry makes a json.Decoder double its buffer up to 64 MiB.
 	maxEntry    = 30 << 20
 	maxOpenAPI  = 32 << 20
 	maxCommands = input.MaxSmallFile

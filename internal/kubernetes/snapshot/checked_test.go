@@ -47,7 +47,7 @@ func TestChecked(t *testing.T) {
 		{"256Mi", "256", "which is 256 bytes; write a unit such as Mi"},
 		{"256Mi", "1288490188800m", ""},
 		{"Recreate", "Off", `f: document 2, line 16: VerticalPodAutoscaler web: spec.updatePolicy.updateMode is read as true or false, but must be text; write "Off", in quotes`},
-		{"name: app,", "name: app, env: [{name: PORT, value: 8080}],", `line 8: Deployment web: spec.containers.env.value is read as a number, but must be text; write "8080", in quotes`},
+		{"name: app,", "name: app, env: [{name: PORT, value: 8080}],", `line 8: Deployment web: spec.containers.0.env.0.value is read as a number, but must be text; write "8080", in quotes`},
 		{"Deployment, name: web", "Deployment, name: wbe", "VerticalPodAutoscaler web: not checked: its target, Deployment wbe, is not among these workloads"},
 		{"autoscaling.k8s.io/v1", "autoscaling/v1", "not checked: its apiVersion is autoscaling/v1, but this kind belongs to autoscaling.k8s.io"},
 		{"---\n", webVPA + "---\n", "it is given twice, first in f: document 2, line 10"},
