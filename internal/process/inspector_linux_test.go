@@ -86,10 +86,11 @@ for (let i = 0; i < 3; i++) cluster.fork().process.stdout.once("data", count)`, 
 			if got := r.runtime(scenarios.GiB, children...); got == nil || got.Heap == nil {
 				t.Fatalf("the runtime is %+v", got)
 			}
+			own := scenarios.Bytes(15 + 5*len(children)) // Node.js itself holds about 5Mi in each process
 			for range 3 {
 				r.nodes.collector.collect()
 				live := r.look(0, children...).LiveData
-				if live == nil || *live < c.want*mib || *live > (c.want+15)*mib {
+				if live == nil || *live < c.want*mib || *live > (c.want+own)*mib {
 					t.Fatalf("%v are live, want %dMi", live, c.want)
 				}
 			}
