@@ -13,8 +13,8 @@ func TestOnlyAWriteWithACSRFTokenGetsAReferer(t *testing.T) {
 		`method: PUT, headers: {X-CSRFToken: a}`:                  "https://shop.example/",
 		`form: {csrf: a}, headers: {X-Forwarded-Host: b.example}`: "https://b.example/",
 		`form: {csrf: a}, headers: {referer: "https://own/"}`:     "https://own/",
-		`form: {title: a}`:                                        "",
-		`headers: {X-CSRFToken: a}`:                               "",
+		`form: {title: a}`:          "",
+		`headers: {X-CSRFToken: a}`: "",
 	} {
 		plan := planFor(testServer(t, func(w http.ResponseWriter, r *http.Request) {
 			if r.Referer() != want || len(r.Header["Referer"]) > 1 {

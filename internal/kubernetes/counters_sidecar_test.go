@@ -19,12 +19,12 @@ func podFrom(t *testing.T, text string) *corev1.Pod {
 
 func TestUnwatchable(t *testing.T) {
 	for spec, want := range map[string]string{
-		"{containers: [{name: app, command: [/server]}]}":                                 "",
-		"{runtimeClassName: nvidia}":                                                      "",
-		"{runtimeClassName: gvisor}":                                                      "sandbox",
-		"{hostPID: true}":                                                                 "hostPID",
-		"{os: {name: windows}}":                                                           "Windows",
-		"{containers: [{name: other, command: [/sbin/init]}]}":                            "PID 1",
+		"{containers: [{name: app, command: [/server]}]}":      "",
+		"{runtimeClassName: nvidia}":                           "",
+		"{runtimeClassName: gvisor}":                           "sandbox",
+		"{hostPID: true}":                                      "hostPID",
+		"{os: {name: windows}}":                                "Windows",
+		"{containers: [{name: other, command: [/sbin/init]}]}": "PID 1",
 		"{shareProcessNamespace: true, containers: [{name: app, command: [/init]}]}":      "",
 		"{containers: [{name: app, securityContext: {privileged: true}}]}":                "privileged",
 		"{containers: [{name: app}, {name: other, securityContext: {privileged: true}}]}": "",

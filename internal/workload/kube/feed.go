@@ -99,12 +99,12 @@ func (w *watch) feeds(c *kubernetes.Client, selector string) (object, pods feed)
 	store := objects.StoreOf(c, w.target.Resource, w.target.Namespace)
 	api := c.Typed.CoreV1().Pods(w.target.Namespace)
 	return feed{
-			source(func(o *meta.ListOptions) { o.FieldSelector = named }, store.List, store.Watch),
-			&unstructured.Unstructured{}, w.seeObject, false,
-		}, feed{
-			source(func(o *meta.ListOptions) { o.LabelSelector = selector }, api.List, api.Watch),
-			&core.Pod{}, w.seePod, false,
-		}
+		source(func(o *meta.ListOptions) { o.FieldSelector = named }, store.List, store.Watch),
+		&unstructured.Unstructured{}, w.seeObject, false,
+	}, feed{
+		source(func(o *meta.ListOptions) { o.LabelSelector = selector }, api.List, api.Watch),
+		&core.Pod{}, w.seePod, false,
+	}
 }
 
 // extras returns the optional feeds that explain why containers ended. They watch the Events about kills and about
