@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
 	"github.com/plimsoll/plimsoll/internal/display/shell"
@@ -166,7 +166,7 @@ func (c Config) validateNodeSelector() error {
 		return errors.New("--node-selector places a copy, and --live makes none; leave out one of them")
 	}
 	for key, value := range c.NodeSelector {
-		if wrong := append(validation.IsQualifiedName(key), validation.IsValidLabelValue(value)...); len(wrong) > 0 {
+		if wrong := append(content.IsLabelKey(key), content.IsLabelValue(value)...); len(wrong) > 0 {
 			return fmt.Errorf("--node-selector: %q is not a node label; write it like node.kubernetes.io/instance-type=m7i.large", key+"="+value)
 		}
 	}

@@ -34,7 +34,7 @@ func (a *Application) WithinQuotas(ctx context.Context, loadPods int) ([][]trial
 		var lacking []string
 		for _, name := range slices.Sorted(maps.Keys(q.Status.Hard)) {
 			need := needs[name]
-			free := q.Status.Hard[name].DeepCopy()
+			free := q.Status.Hard[name]
 			if free.Sub(q.Status.Used[name]); need.Sign() > 0 && need.Cmp(free) > 0 {
 				lacking = append(lacking, fmt.Sprintf("\n  %s: the run needs %s, and %s is free", name, &need, &free))
 			}

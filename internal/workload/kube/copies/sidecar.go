@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -56,9 +57,7 @@ func (s Sidecars) limits() core.ResourceList {
 // addResources returns a copy of list to which the amounts in more are added, but only for the given resource names.
 func addResources(list, more core.ResourceList, names ...core.ResourceName) core.ResourceList {
 	sum := core.ResourceList{}
-	for name, amount := range list {
-		sum[name] = amount.DeepCopy()
-	}
+	maps.Copy(sum, list)
 	for _, name := range names {
 		if amount, ok := more[name]; ok {
 			total := sum[name]

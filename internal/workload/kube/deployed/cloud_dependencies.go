@@ -159,6 +159,7 @@ const defaultAccount = "default"
 
 // AccountOf returns the name of the ServiceAccount that the Pod asks for.
 func AccountOf(pod core.PodSpec) string {
+	//lint:ignore SA1019 manifests may still use the old field, and the API server accepts it
 	return cmp.Or(pod.ServiceAccountName, pod.DeprecatedServiceAccount, defaultAccount)
 }
 
