@@ -119,7 +119,7 @@ func (run proof) runJob(t *testing.T, job *exec.Cmd, log string) result {
 	keep()
 
 	r := result{Exit: job.ProcessState.ExitCode(), Seconds: time.Since(began).Seconds()}
-	_, r.MostLoad = endOfLoad()
+	r.MeanLoad, r.MostLoad = endOfLoad()
 	must(t, run.ctx.Err()) // an interrupted job has no result
 	return r
 }

@@ -28,6 +28,7 @@ const (
 type result struct {
 	Exit     int     `json:"exit_code"`
 	Seconds  float64 `json:"seconds"`
+	MeanLoad float64 `json:"machine_load_mean"`
 	MostLoad float64 `json:"machine_load_max"`
 	Markdown string  `json:"comment"`
 	comment

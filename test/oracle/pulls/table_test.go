@@ -20,7 +20,7 @@ type ended struct {
 func tables(t *testing.T, folder string) string {
 	var all, reported []ended
 	var text strings.Builder
-	text.WriteString("| pull request | exit code | time | highest load | words | first line | faults |\n")
+	text.WriteString("| pull request | exit code | time | load: mean; highest | words | first line | faults |\n")
 	text.WriteString("|---|---|---|---|---|---|---|\n")
 	for _, p := range slices.Concat(cases, moreCases) {
 		if r := readResult(t, filepath.Join(folder, p.name)); r != nil {
@@ -32,8 +32,8 @@ func tables(t *testing.T, folder string) string {
 			for i := range row {
 				row[i] = strings.ReplaceAll(row[i], "|", `\|`)
 			}
-			fmt.Fprintf(&text, "| %s | %d | %s | %.1f | %d | %s |\n",
-				p.name, r.Exit, r.took(), r.MostLoad, r.Words, strings.Join(row, " | "))
+			fmt.Fprintf(&text, "| %s | %d | %s | %.1f; %.1f | %d | %s |\n",
+				p.name, r.Exit, r.took(), r.MeanLoad, r.MostLoad, r.Words, strings.Join(row, " | "))
 		}
 	}
 	fmt.Fprintf(&text, "\n%d cases have ended.\n\n%s", len(all), totals(all))
