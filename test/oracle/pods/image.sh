@@ -27,6 +27,12 @@ if grep -qx /usr/bin/java "$folder/image.txt"; then
   java=$(realpath /usr/bin/java)
   add "${java%/bin/java}"/{bin,conf,lib,release}
 fi
+# The image gets the Node.js of the PATH, because the system's package may be years older.
+if grep -qx /usr/bin/node "$folder/image.txt"; then
+  node=$(node -p process.execPath)
+  add "$node"
+  if [ "$node" != /usr/bin/node ]; then ln -s "$node" "$root/usr/bin/node"; fi
+fi
 # shellcheck disable=SC2046 # the list has patterns
 add /usr/bin/{sh,bash,cat,chmod,cp,dirname,env,expr,ls,mkdir,mktemp,rm,sed,sleep,tty,uname,which} $(cat "$folder/image.txt")
 # needed prints the libraries of the programs in a folder, which lie at that prefix on this machine.

@@ -19,7 +19,7 @@ var reportedCases = []pullRequest{
 
 	{
 		name: "express-ajv", kind: leak, before: version{release: "validation", module: "ajv@6.12.6", cpu: "200m"},
-		after: version{module: "ajv@8.17.1"}, truth: heap(707, `ajv/`),
+		after: version{module: "ajv@8.17.1"}, truth: heap(860, `ajv/`),
 	},
 	upgrade("express-winston", "default-logger", "winston@2.4.5", "winston@3.7.2",
 		heap(50, `winston/|readable-stream/|logVisit`)),
@@ -31,9 +31,9 @@ var reportedCases = []pullRequest{
 	{
 		name: "express-sessions", kind: leak, after: version{release: "sessions-for-all"},
 		before: version{release: "sessions-on-demand", module: "express-session@1.18.1"},
-		truth:  heap(44, `express-session/|uid-safe/`),
+		truth:  heap(30, `express-session/|uid-safe/`),
 	},
-	leakIn("express-race", "shutdown-race", heap(174, `quote`)),
+	leakIn("express-race", "shutdown-race", heap(43, `quote`)),
 	leakIn("python-loggers", "loggers", truth{of: trial.MemoryLeak, perHour: 136}),
 	leakIn("java-shutdown-hook", "shutdown-hook", heap(180, `java\.lang\.Thread`)),
 	leakIn("java-cache-key", "cache-key", heap(54, `byte\[\]|LabelKey`)),

@@ -57,8 +57,9 @@ const features = {
   },
   tokens() {
     const jwt = load("jsonwebtoken");
+    const names = Array.from({ length: 8 }, (_, i) => `X-Token-${i + 1}`);
     return function renewTokens(_request, reply) {
-      for (const name of ["X-Access", "X-Refresh"]) {
+      for (const name of names) {
         reply.set(name, jwt.verify(jwt.sign({ name }, "not a secret"), "not a secret").name);
       }
     };
