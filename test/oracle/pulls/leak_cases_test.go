@@ -5,6 +5,10 @@ import "github.com/plimsoll/plimsoll/trial"
 // recycled makes Gunicorn replace each worker after about four minutes at the soak's rate.
 const recycled = "--max-requests 6000 --max-requests-jitter 1000"
 
+// inDebug matches the two functions of the package debug that allocate about half of each logger. Which of them
+// allocates more depends on the version of Node.js.
+const inDebug = `in (createDebug|init) \((debug/src/|bundle\.js)`
+
 // leakCases are real upgrades, faults after public bug reports, and caches that look like leaks for minutes. They were
 // known while the judge of leaks was written. services/README.md has the reports.
 var leakCases = []pullRequest{
@@ -21,16 +25,16 @@ var leakCases = []pullRequest{
 		after: version{release: "leak-2gi"},
 	},
 
-	upgrade("express-debug", "debug", "debug@2.6.9", "debug@4.1.1", heap(94, `debug/src/common\.js`)),
-	upgrade("express-debug-beside-lru", "debug+lru", "debug@2.6.9", "debug@4.1.1", heap(94, `debug/src/common\.js`)),
-	upgrade("express-debug-bundled", "debug+bundled", "debug@2.6.9", "debug@4.1.1", heap(94, `createDebug`)),
+	upgrade("express-debug", "debug", "debug@2.6.9", "debug@4.1.1", heap(94, inDebug)),
+	upgrade("express-debug-beside-lru", "debug+lru", "debug@2.6.9", "debug@4.1.1", heap(94, inDebug)),
+	upgrade("express-debug-bundled", "debug+bundled", "debug@2.6.9", "debug@4.1.1", heap(94, inDebug)),
 	upgrade("express-zod", "schema", "zod@3.25.76", "zod@4.1.5", heap(0, `zod/`)),
 	upgrade("express-crc32", "checksums", "@node-rs/crc32@1.2.2", "@node-rs/crc32@1.5.1",
 		truth{of: trial.NativeLeak, perHour: 482}),
 	upgrade("python-pydantic", "adapter", "pydantic==2.4.2", "pydantic==2.5.0", truth{of: trial.MemoryLeak}),
 	{
 		name: "express-debug-busy", kind: leak, before: version{release: "debug", module: "debug@2.6.9"},
-		after: version{module: "debug@4.1.1"}, truth: heap(94, `debug/src/common\.js`), neighbour: true,
+		after: version{module: "debug@4.1.1"}, truth: heap(94, inDebug), neighbour: true,
 	},
 	{
 		name: "express-label", kind: leak, before: version{release: "metrics-by-route", module: "prom-client@15.1.3"},
