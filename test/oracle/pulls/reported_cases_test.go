@@ -19,7 +19,7 @@ var reportedCases = []pullRequest{
 
 	{
 		name: "express-ajv", kind: leak, before: version{release: "validation", module: "ajv@6.12.6", cpu: "200m"},
-		after: version{module: "ajv@8.17.1"}, truth: heap(860, `ajv/`),
+		after: version{module: "ajv@8.17.1"}, truth: heap(570, `ajv/`),
 	},
 	upgrade("express-winston", "default-logger", "winston@2.4.5", "winston@3.7.2",
 		heap(50, `winston/|readable-stream/|logVisit`)),
