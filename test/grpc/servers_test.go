@@ -81,7 +81,7 @@ slos: [errors < 50%%]`, url, c.files, c.method, c.body), scenarios.Environment{D
 	there, err := wire.DecodePlan(encoded, "test", t.TempDir())
 	must(t, err)
 	for _, plan := range []loadgen.Plan{here, there} {
-		r, err := loadgen.Run(t.Context(), plan)
+		r, err := runUntilSent(t, plan)
 		if c.says != "" && (err == nil || !strings.Contains(err.Error(), c.says)) {
 			t.Errorf("error %v, want %q", err, c.says)
 		}
@@ -89,6 +89,18 @@ slos: [errors < 50%%]`, url, c.files, c.method, c.body), scenarios.Environment{D
 			t.Errorf("%v; outcomes %v, errors %v", err, r.Outcomes, r.Errors)
 		}
 	}
+}
+
+// runUntilSent runs the plan, up to ten times, until the load generator sends at least one call. The generator does not
+// send a call that is late, and one pause of a busy machine can outlast the whole plan.
+func runUntilSent(t *testing.T, plan loadgen.Plan) (result loadgen.Result, err error) {
+	for range 10 {
+		result, err = loadgen.Run(t.Context(), plan)
+		if err != nil || result.Outcomes[loadgen.Late] < result.Hits {
+			break
+		}
+	}
+	return result, err
 }
 
 func sendAll(t *testing.T, url string, own ...call) {
