@@ -98,11 +98,13 @@ for (let i = 0; i < 3; i++) cluster.fork().process.stdout.once("data", count)`, 
 	}
 }
 
+// keepOrder is small and is called often, so both of V8's optimizing compilers would inline it into takeOrder.
 func TestPlacesInTheHeapOfNode(t *testing.T) {
 	script := write(t, "server.js", `const kept = [];
-function keepOrder() { kept.push(Array(1000).fill(0.5)); }
-function forgetOrder() { return Array(5000).fill(0.5); }
-process.on("SIGUSR2", () => { for (let i = 0; i < 1000; i++) { keepOrder(); forgetOrder(); } });
+function keepOrder(id) { kept.push({id, items: [id, id, id, id]}); }
+function forgetOrder() { return Array(50).fill(0.5); }
+function takeOrder(id) { keepOrder(id); forgetOrder(); }
+process.on("SIGUSR2", () => { for (let id = 0; id < 200000; id++) takeOrder(id); });
 console.log("ready"); setInterval(() => {}, 1000)`)
 	marked := optionsFor(runtimes.HeapChanges{Collected: app})
 	r := start(t, append(marked, runtimes.LeakTestVariable+"="+runtimes.ReadsHeaps), "node", script)
@@ -119,7 +121,7 @@ console.log("ready"); setInterval(() => {}, 1000)`)
 	functions := places.Amounts{}
 	(*r.nodes.members.Load())[0].liveData(false, functions)
 	for place, bytes := range functions {
-		if strings.HasPrefix(place.Name, "keepOrder (server.js:2)") && bytes > 0.8*functions.Sum() {
+		if strings.HasPrefix(place.Name, "keepOrder (server.js:2)") && bytes > 0.98*functions.Sum() {
 			return
 		}
 	}

@@ -10,7 +10,7 @@ import (
 // SampleNode is JavaScript that starts V8's sampling heap profiler, unless that runs already. The profiler belongs to a
 // session within the process, so it outlasts Plimsoll's connection. Inlining would hide the functions that allocate.
 const SampleNode = `void (globalThis[Symbol.for("plimsoll")] ??= (session => {
-	require("v8").setFlagsFromString("--no-turbo-inlining");
+	require("v8").setFlagsFromString("--no-turbo-inlining --no-maglev-inlining");
 	session.connect();
 	session.post("HeapProfiler.startSampling", {samplingInterval: 16384});
 	return session;
