@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hbollon/go-edlib"
+
 	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
@@ -91,7 +93,8 @@ func Nearest(given string, allowed []string) (string, bool) {
 		if len(a) > 2*len(given)+1 {
 			continue // too many edits, and they take long to count
 		}
-		if d := edits(strings.ToLower(given), a); d < best && d < len(a) && (d == 1 || !opposites(given, a)) {
+		d := edlib.OSADamerauLevenshteinDistance(strings.ToLower(given), a) // a swap of two neighbours is one edit
+		if d < best && d < len(a) && (d == 1 || !opposites(given, a)) {
 			best, word = d, a
 		}
 	}
@@ -112,29 +115,4 @@ func opposites(a, b string) bool {
 		}
 	}
 	return negation.MatchString(strings.Join(wordsOfA, "_")) != negation.MatchString(strings.Join(wordsOfB, "_"))
-}
-
-// edits is the optimal string alignment distance: letters to insert, delete, replace or swap with their neighbour.
-func edits(a, b string) int {
-	rows := make([][]int, len(a)+1)
-	for i := range rows {
-		rows[i] = make([]int, len(b)+1)
-		rows[i][0] = i
-	}
-	for j := range rows[0] {
-		rows[0][j] = j
-	}
-	for i := 1; i <= len(a); i++ {
-		for j := 1; j <= len(b); j++ {
-			replace := rows[i-1][j-1]
-			if a[i-1] != b[j-1] {
-				replace++
-			}
-			rows[i][j] = min(rows[i-1][j]+1, rows[i][j-1]+1, replace)
-			if i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1] {
-				rows[i][j] = min(rows[i][j], rows[i-2][j-2]+1)
-			}
-		}
-	}
-	return rows[len(a)][len(b)]
 }
