@@ -15,8 +15,11 @@ import (
 )
 
 func TestWhatAProcessHolds(t *testing.T) {
-	server := httptest.NewServer(http.NotFoundHandler())
-	defer server.Close()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
 	var growth Growth
 	first, _ := OfProcesses([]string{"/proc/self"})
 	growth.Largest(first)
@@ -26,16 +29,21 @@ func TestWhatAProcessHolds(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		connection, err := net.Dial("tcp", server.Listener.Addr().String())
+		connection, err := net.Dial("tcp", listener.Addr().String())
+		if err != nil {
+			t.Fatal(err)
+		}
+		accepted, err := listener.Accept() // here, so that no descriptor is opened while /proc is read
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer file.Close()
 		defer connection.Close()
+		defer accepted.Close()
 	}
 	now, limit := OfProcesses([]string{"/proc/self"})
 	got := growth.Largest(now)
-	peer := trial.LeakPlace{Name: "connections to " + server.Listener.Addr().String(), Amount: 20}
+	peer := trial.LeakPlace{Name: "connections to " + listener.Addr().String(), Amount: 20}
 	files := trial.LeakPlace{Name: "files in " + serial.ReplaceAllString(folder, "N"), Amount: 20}
 	if c, d := got[trial.ConnectionLeak], got[trial.DescriptorLeak]; len(c) != 1 || c[0] != peer || len(d) != 2 ||
 		d[1] != files {
