@@ -4,6 +4,10 @@ import (
 	"fmt"
 	"os"
 	"strings"
+
+	"github.com/prometheus/procfs"
+
+	"github.com/plimsoll/plimsoll/internal/process/proc"
 )
 
 // processIdentity is boot, PID namespace and start time.
@@ -16,17 +20,11 @@ func processIdentity(pid int) (identity string, ok bool) {
 	if err != nil {
 		return "", false
 	}
-	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	if err != nil {
+	stat, err := proc.Read(proc.Folder(pid), procfs.Proc.Stat)
+	if err != nil || stat.State == "Z" {
 		return "", false
 	}
-	// Field 22 is the start time. Field 2, the name, may hold spaces and ends with the last parenthesis (proc(5)).
-	after := string(stat[strings.LastIndexByte(string(stat), ')')+1:])
-	fields := strings.Fields(after)
-	if len(fields) < 20 || fields[0] == "Z" {
-		return "", false
-	}
-	return fmt.Sprintf("%s %s %s", strings.TrimSpace(string(boot)), namespace, fields[19]), true
+	return fmt.Sprintf("%s %s %d", strings.TrimSpace(string(boot)), namespace, stat.Starttime), true
 }
 
 // machine is what processes of one machine and PID namespace share.

@@ -2,23 +2,24 @@ package process
 
 import (
 	"context"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 	"syscall"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/process/places"
+	"github.com/plimsoll/plimsoll/internal/process/proc"
 	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
 const (
-	// inspectorAddress is where Node.js listens once it has got SIGUSR1, and inspectorSocket is the same in /proc.
-	inspectorAddress, inspectorSocket = "127.0.0.1:9229", "0100007F:240D"
+	// inspectorAddress is where Node.js listens once it has got SIGUSR1.
+	inspectorAddress = "127.0.0.1:9229"
 	// openInspector is SIGUSR1 of Linux.
 	openInspector = syscall.Signal(10)
 )
@@ -63,7 +64,7 @@ func (i *inspector) open() bool {
 			return false
 		}
 	}
-	if !i.ignoresSignal && listeningSocket(i.dir) == "" && i.catchesSignal() && opensOnLoopback(i.dir) {
+	if !i.ignoresSignal && listeningSocket(i.dir) == 0 && i.catchesSignal() && opensOnLoopback(i.dir) {
 		if signal(i.dir, openInspector) != nil {
 			return false
 		}
@@ -95,6 +96,7 @@ func (i *inspector) awaitListening(wanted bool) bool {
 var caughtSignals = regexp.MustCompile(`\nSigCgt:\s*([0-9a-f]+)`)
 
 // catchesSignal reports whether the process has a handler for openInspector. Without one, the signal would end it.
+// procfs does not read this line of the status.
 func (i *inspector) catchesSignal() bool {
 	found := caughtSignals.FindStringSubmatch(content(i.dir + "/status"))
 	if found == nil {
@@ -104,23 +106,20 @@ func (i *inspector) catchesSignal() bool {
 	return mask&(1<<(openInspector-1)) != 0
 }
 
-// listeningSocket returns the link in /proc of the socket that listens at inspectorAddress, or "" if the port is free.
-func listeningSocket(dir string) string {
-	const local, state, inode, listening = 1, 3, 9, "0A"
-	for line := range strings.Lines(content(dir + "/net/tcp")) {
-		if f := strings.Fields(line); len(f) > inode && f[local] == inspectorSocket && f[state] == listening {
-			return "socket:[" + f[inode] + "]"
+// listeningSocket returns the inode of the socket that listens at inspectorAddress, or 0 if the port is free.
+func listeningSocket(dir string) uint32 {
+	sockets, _ := proc.TCP4(dir) // the process may have ended
+	address := netip.MustParseAddrPort(inspectorAddress)
+	for inode, s := range sockets {
+		if s.State == proc.Listening && s.Local == address {
+			return inode
 		}
 	}
-	return ""
+	return 0
 }
 
 // listens reports whether the socket that listens at inspectorAddress belongs to the process.
 func (i *inspector) listens() bool {
-	socket := listeningSocket(i.dir)
-	descriptors, _ := filepath.Glob(i.dir + "/fd/*")
-	return socket != "" && slices.ContainsFunc(descriptors, func(fd string) bool {
-		target, _ := os.Readlink(fd)
-		return target == socket
-	})
+	own, _ := proc.SocketInodes(i.dir) // the process may have ended
+	return slices.Contains(own, listeningSocket(i.dir))
 }

@@ -48,7 +48,7 @@ func (s *stocktaking) inventory(read []process, pids []string) *trial.Inventory 
 	if counted == nil {
 		return nil
 	}
-	bySize := func(a, b process) int { return cmp.Compare(residentKiB(a.dir), residentKiB(b.dir)) }
+	bySize := func(a, b process) int { return cmp.Compare(residentBytes(a.dir), residentBytes(b.dir)) }
 	largest := slices.MaxFunc(read, bySize)
 	inventory := &trial.Inventory{Language: largest.language, DescriptorLimit: descriptorLimit}
 	inventory.Counts = map[trial.LeakKind]float64{}

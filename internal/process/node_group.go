@@ -35,7 +35,7 @@ func (g *nodeGroup) liveData() (_ *scenarios.Bytes, skipped bool) {
 		return nil, false
 	}
 	largest := slices.MaxFunc(members, func(a, b *inspector) int {
-		return cmp.Compare(residentKiB(a.dir), residentKiB(b.dir))
+		return cmp.Compare(residentBytes(a.dir), residentBytes(b.dir))
 	})
 	if at := slices.IndexFunc(members, (*inspector).listens); at > 0 { // it has to give up the port first
 		members[0], members[at] = members[at], members[0]
@@ -44,7 +44,7 @@ func (g *nodeGroup) liveData() (_ *scenarios.Bytes, skipped bool) {
 	functions := places.Amounts{}
 	for _, i := range members {
 		bytes, answers := i.liveData(len(members) > 1, functions)
-		if !answers && (i == largest || (i.hasAnswered && residentKiB(i.dir) >= 0)) {
+		if !answers && (i == largest || (i.hasAnswered && residentBytes(i.dir) >= 0)) {
 			return nil, false
 		}
 		sum += bytes

@@ -6,6 +6,10 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/prometheus/procfs"
+
+	"github.com/plimsoll/plimsoll/internal/process/proc"
 )
 
 var (
@@ -47,23 +51,24 @@ func opensOnLoopback(dir string) bool {
 // isClusterPrimary reports whether the process has workers of node:cluster. It would pass the signal on to all of them,
 // whatever their options are.
 func isClusterPrimary(dir string) bool {
-	others, _ := filepath.Glob("/proc/[0-9]*") // the pattern is valid
-	return slices.ContainsFunc(others, func(other string) bool {
+	others, _ := procfs.AllProcs() // the process itself has just been read there
+	return slices.ContainsFunc(others, func(p procfs.Proc) bool {
+		other := proc.Folder(p.PID)
 		return parentOf(other) == dir && variablesOf(other)["NODE_UNIQUE_ID"] != ""
 	})
 }
 
 // parentOf returns the folder in /proc of the parent of the process in this folder.
 func parentOf(dir string) string {
-	_, rest, _ := strings.Cut(content(dir+"/status"), "\nPPid:\t")
-	pid, _, _ := strings.Cut(rest, "\n")
-	return "/proc/" + pid
+	stat, _ := proc.Read(dir, procfs.Proc.Stat) // a process that has ended gets the parent 0, which has no files
+	return proc.Folder(stat.PPID)
 }
 
 // variablesOf returns the environment with which the process in this folder of /proc was started.
 func variablesOf(dir string) map[string]string {
 	all := map[string]string{}
-	for entry := range strings.SplitSeq(content(dir+"/environ"), "\x00") {
+	entries, _ := proc.Read(dir, procfs.Proc.Environ) // the process may have ended
+	for _, entry := range entries {
 		name, value, _ := strings.Cut(entry, "=")
 		all[name] = value
 	}

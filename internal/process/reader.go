@@ -7,11 +7,13 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"strconv"
 	"strings"
 	"syscall"
 	"time"
 
+	"github.com/prometheus/procfs"
+
+	"github.com/plimsoll/plimsoll/internal/process/proc"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -117,22 +119,19 @@ func (r *Reader) Read(pids []string, limit *scenarios.Bytes) *observer.Runtime {
 	return r.found
 }
 
-var resident = regexp.MustCompile(`\nVmRSS:\s*(\d+)`)
-
-// residentKiB returns the memory of the process in this folder of /proc, or -1 if the process has ended.
-func residentKiB(dir string) int64 {
-	found := resident.FindStringSubmatch(content(dir + "/status"))
-	if found == nil {
+// residentBytes returns the memory of the process in this folder of /proc, or -1 if the process has ended.
+func residentBytes(dir string) int64 {
+	status, err := proc.Read(dir, procfs.Proc.NewStatus)
+	if err != nil || status.VmRSS == 0 { // a zombie still has a status
 		return -1
 	}
-	kib, _ := strconv.ParseInt(found[1], 10, 64)
-	return kib
+	return int64(status.VmRSS)
 }
 
 // size ranks a process: by its memory if it has a heap, else 0, and -1 if it is not read.
 func (p *process) size() int64 {
 	if p.recognised {
-		return residentKiB(p.dir)
+		return residentBytes(p.dir)
 	} else if p.runtime != nil {
 		return 0
 	}

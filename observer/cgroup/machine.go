@@ -3,32 +3,21 @@ package cgroup
 import (
 	"bytes"
 	"time"
+
+	"github.com/prometheus/procfs"
+
+	"github.com/plimsoll/plimsoll/internal/process/proc"
 )
 
-// tick is the unit of /proc/stat (USER_HZ).
-const tick = 10 * time.Millisecond
-
-// machineCPU reads /proc/stat: the time that all CPUs were not idle, with what a hypervisor stole, and their number. nil: not known.
-//
-//	cpu  user nice system idle iowait irq softirq steal guest guest_nice
-func machineCPU(stat []byte) (busy *time.Duration, cores int) {
-	for line := range bytes.Lines(stat) {
-		switch words := bytes.Fields(line); {
-		case len(words) < 9 || !bytes.HasPrefix(words[0], []byte("cpu")):
-		case len(words[0]) > len("cpu"):
-			cores++
-		default:
-			busy = new(time.Duration)
-			for _, i := range []int{1, 2, 3, 6, 7, 8} {
-				part := duration(number(words[i]), tick)
-				if part == nil {
-					return nil, 0
-				}
-				*busy += *part
-			}
-		}
+// machineCPU returns the time that all CPUs were not idle, with what a hypervisor stole, and their number. busy is nil
+// if stat has no CPU.
+func machineCPU(stat procfs.Stat) (busy *time.Duration, cores int) {
+	if len(stat.CPU) == 0 {
+		return nil, 0
 	}
-	return busy, cores
+	cpu := stat.CPUTotal
+	seconds := cpu.User + cpu.Nice + cpu.System + cpu.IRQ + cpu.SoftIRQ + cpu.Steal
+	return new(time.Duration(seconds * float64(time.Second)).Round(time.Millisecond)), len(stat.CPU)
 }
 
 // waited is how long the present threads of a cgroup of version 1, which has no pressure files, have waited for a CPU. nil: not known.
@@ -36,16 +25,14 @@ func machineCPU(stat []byte) (busy *time.Duration, cores int) {
 //	https://docs.kernel.org/scheduler/sched-stats.html#proc-pid-schedstat
 func waited(folder string) (sum *time.Duration) {
 	for thread := range bytes.FieldsSeq(content(folder, "tasks")) {
-		words := bytes.Fields(content("/proc/"+string(thread), "schedstat"))
-		if len(words) < 2 {
-			continue // it has ended
+		stat, err := proc.Read("/proc/"+string(thread), procfs.Proc.Schedstat)
+		if err != nil {
+			continue // the thread has ended
 		}
-		if wait := duration(number(words[1]), time.Nanosecond); wait != nil {
-			if sum == nil {
-				sum = new(time.Duration)
-			}
-			*sum += *wait
+		if sum == nil {
+			sum = new(time.Duration)
 		}
+		*sum += time.Duration(stat.WaitingNanoseconds)
 	}
 	return sum
 }

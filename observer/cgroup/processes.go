@@ -1,9 +1,11 @@
 package cgroup
 
 import (
-	"fmt"
 	"strings"
 
+	"github.com/prometheus/procfs"
+
+	"github.com/plimsoll/plimsoll/internal/process/proc"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -15,10 +17,10 @@ func anonOfProcesses(folder string) *scenarios.Bytes {
 	pids := strings.Fields(string(content(folder, "cgroup.procs")))
 	var sum, read int64
 	for _, pid := range pids[:min(len(pids), mostProcesses)] {
-		_, line, _ := strings.Cut(string(content("/proc", pid+"/status")), "\nRssAnon:")
-		var kib int64
-		if _, err := fmt.Sscan(line, &kib); err == nil { // it may have ended
-			sum, read = sum+kib, read+1
+		status, err := proc.Read("/proc/"+pid, procfs.Proc.NewStatus)
+		if err == nil && status.RssAnon > 0 { // the process may have ended, and a zombie has a status without memory
+			sum += int64(status.RssAnon)
+			read++
 		}
 	}
 	if read == 0 {
@@ -27,5 +29,5 @@ func anonOfProcesses(folder string) *scenarios.Bytes {
 	if len(pids) > mostProcesses {
 		sum = sum * int64(len(pids)) / read
 	}
-	return new(scenarios.Bytes(sum) * scenarios.KiB)
+	return new(scenarios.Bytes(sum))
 }

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/process/proc"
 	"github.com/plimsoll/plimsoll/observer"
 )
 
@@ -30,7 +31,9 @@ func Read(c observer.Cgroup) (observer.Sample, error) {
 // ReadWithMachine adds how full this machine is, and how long the container has waited for it.
 func ReadWithMachine(c observer.Cgroup) (observer.Sample, error) {
 	s, err := Read(c)
-	if s.MachineCPU, s.MachineCores = machineCPU(content("/proc", "stat")); c.Version == 1 {
+	machine, _ := proc.Machine() // without it, the CPU time of the machine stays unknown
+	s.MachineCPU, s.MachineCores = machineCPU(machine)
+	if c.Version == 1 {
 		s.CPUWait = waited(c.CPU)
 	}
 	s.AnonOfProcesses = anonOfProcesses(cmp.Or(c.Memory, c.Unified))

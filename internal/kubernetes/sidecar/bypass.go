@@ -1,14 +1,12 @@
 package sidecar
 
 import (
-	"fmt"
 	"net"
 	"net/netip"
-	"os"
-	"path/filepath"
 	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/process/proc"
 	"github.com/plimsoll/plimsoll/observer/connections"
 )
 
@@ -24,7 +22,8 @@ func lookForBypass() (opened []connections.Connection, direct []netip.AddrPort) 
 	for _, c := range earlier {
 		ofOthers[c.Inode] = true
 	}
-	for _, inode := range ownSockets() {
+	own, _ := proc.SocketInodes(proc.Self) // a process may always read its own descriptors
+	for _, inode := range own {
 		delete(ofOthers, inode)
 	}
 	opened, _ = connections.Opened()
@@ -36,19 +35,6 @@ func lookForBypass() (opened []connections.Connection, direct []netip.AddrPort) 
 		}
 	}
 	return opened, direct
-}
-
-// ownSockets returns the inodes of the sockets of this process.
-func ownSockets() (inodes []uint32) {
-	links, _ := filepath.Glob("/proc/self/fd/*") // the pattern is valid
-	for _, link := range links {
-		target, _ := os.Readlink(link) // the file may be closed by now
-		var inode uint32
-		if _, err := fmt.Sscanf(target, "socket:[%d]", &inode); err == nil {
-			inodes = append(inodes, inode)
-		}
-	}
-	return inodes
 }
 
 // podAddresses returns the addresses of the Pod's network interfaces.

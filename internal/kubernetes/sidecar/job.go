@@ -4,10 +4,12 @@ import (
 	"context"
 	"encoding/json"
 	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
+	"github.com/prometheus/procfs"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/observer"
 )
@@ -56,12 +58,18 @@ func RunForJob(ctx context.Context, containers []string, emit func(row []byte) e
 // Await returns once so many sidecars of this Pod watch. As an init container it keeps a short Job from ending before they have started.
 func Await(ctx context.Context, sidecars int) error {
 	for sleep.For(ctx, jobLook) {
-		names, _ := filepath.Glob("/proc/[0-9]*/comm") // the pattern is valid
-		if len(slices.DeleteFunc(names, func(name string) bool { return content(name) != watching+"\n" })) >= sidecars {
+		processes, _ := procfs.AllProcs() // the next look may succeed
+		if lists.Count(processes, isWatching) >= sidecars {
 			return nil
 		}
 	}
 	return ctx.Err()
+}
+
+// isWatching reports whether the process is a sidecar that has begun to watch.
+func isWatching(p procfs.Proc) bool {
+	name, _ := p.Comm() // the process may have ended
+	return name == watching
 }
 
 // StopAfterJob is Stop for a Pod whose sidecars may have ended. It waits for the last samples of the containers that have ended.

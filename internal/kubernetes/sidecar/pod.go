@@ -19,7 +19,7 @@ import (
 // pod is what the sidecar sees of its Pod. All containers share one process namespace, and /proc/PID/root shows the mounts of a process:
 // there, /sys/fs/cgroup is the cgroup of its container.
 type pod struct {
-	proc       procfs
+	proc       procFolder
 	containers []*container
 	// processes are by the name of their container.
 	processes func() map[string][]string
@@ -35,7 +35,7 @@ type container struct {
 }
 
 func newPod(proc string, names []string) *pod {
-	p := &pod{proc: procfs(proc), processes: procfs(proc).byContainer}
+	p := &pod{proc: procFolder(proc), processes: procFolder(proc).byContainer}
 	for _, name := range names {
 		p.containers = append(p.containers, &container{name: name})
 	}
@@ -126,8 +126,8 @@ func (p *pod) find(c *container, pids []string, r *reading) {
 	}
 }
 
-func (c *container) open(proc procfs, pid string) error {
-	root := proc.path(pid, "root/sys/fs/cgroup")
+func (c *container) open(proc procFolder, pid string) error {
+	root := filepath.Join(proc.of(pid), "root/sys/fs/cgroup")
 	c.cgroup = observer.Cgroup{Version: 2}
 	folders := map[string]*string{"": &c.cgroup.Unified}
 	if _, err := os.Stat(filepath.Join(root, "cgroup.controllers")); err != nil {

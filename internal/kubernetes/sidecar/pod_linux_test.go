@@ -126,14 +126,16 @@ func TestCgroupsThatAreNotRead(t *testing.T) {
 	}
 }
 
-func TestProcfs(t *testing.T) {
+func TestProcFolder(t *testing.T) {
 	n := node{t, t.TempDir()}
 	n.start("7", "app", 2)
-	proc := procfs(filepath.Join(n.dir, "proc"))
+	proc := procFolder(filepath.Join(n.dir, "proc"))
 	if u := proc.user("7"); u == nil || *u != (User{1000, 50}) || proc.user("8") != nil || proc.received() != nil {
 		t.Errorf("user %v, received %v", u, proc.received())
 	}
-	n.write("proc/self/net/dev", "Inter-|   Receive\n face |bytes    packets\n    lo: 9000 9 0\n  eth0:1200 3 0\n  net1:   34 1 0\n")
+	others := strings.Repeat(" 3", 15) + "\n"
+	n.write("proc/net/dev", "Inter-|   Receive\n face |bytes    packets\n"+
+		"    lo: 9000"+others+"  eth0:1200"+others+"  net1:   34"+others)
 	if got := proc.received(); got == nil || *got != 1234 {
 		t.Errorf("received %v, want 1200 + 34", got)
 	}

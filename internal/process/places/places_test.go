@@ -77,7 +77,7 @@ func TestCreatorsOfGoroutines(t *testing.T) {
 }
 
 func FuzzReaders(f *testing.F) {
-	for _, text := range []string{histogram, nodeProfile, goroutine, "0100007F:1F90"} {
+	for _, text := range []string{histogram, nodeProfile, goroutine} {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
@@ -87,7 +87,6 @@ func FuzzReaders(f *testing.F) {
 			all = Amounts{}
 			profile.AddTo(all, "/app")
 		}
-		addressIn(text)
 		for _, place := range append(all.largestBeyond(nil), OfGoroutines(strings.NewReader(text))...) {
 			if len(place.Name) > longestName {
 				t.Errorf("a name has %d bytes", len(place.Name))

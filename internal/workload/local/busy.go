@@ -1,11 +1,12 @@
 package local
 
 import (
-	"os"
-	"strconv"
-	"strings"
 	"sync"
 	"time"
+
+	"github.com/prometheus/procfs"
+
+	"github.com/plimsoll/plimsoll/internal/process/proc"
 )
 
 // WatchBusy reads the CPU time of this machine each second, until the function is called. That returns the share that was busy between two
@@ -22,8 +23,8 @@ func WatchBusy() func(from, to time.Time) *float64 {
 				stopped = true
 			case <-next:
 			}
-			if stat, err := os.ReadFile("/proc/stat"); err == nil {
-				samples = append(samples, machineTimeOf(string(stat), time.Now()))
+			if stat, err := proc.Machine(); err == nil {
+				samples = append(samples, machineTimeOf(stat.CPUTotal, time.Now()))
 			}
 		}
 	})
@@ -34,32 +35,17 @@ func WatchBusy() func(from, to time.Time) *float64 {
 	}
 }
 
-// machineTime is in ticks, over all cores.
+// machineTime is in seconds, over all cores.
 type machineTime struct {
 	at time.Time
 	// stolen is the part of busy that the host of a virtual machine gave to others.
-	busy, stolen, all int64
+	busy, stolen, all float64
 }
 
-// machineTimeOf reads the first line of /proc/stat: user, nice, system, idle, iowait, irq, softirq, steal. Processes that are nice
-// give way, so their time is not busy.
-func machineTimeOf(stat string, at time.Time) machineTime {
-	const nice, idle, iowait, steal, columns = 1, 3, 4, 7, 8
-	t := machineTime{at: at}
-	line, _, _ := strings.Cut(stat, "\n")
-	for i, field := range strings.Fields(strings.TrimPrefix(line, "cpu")) {
-		ticks, err := strconv.ParseInt(field, 10, 64)
-		if err != nil || i == columns {
-			break
-		}
-		if t.all += ticks; i != nice && i != idle && i != iowait {
-			t.busy += ticks
-		}
-		if i == steal {
-			t.stolen = ticks
-		}
-	}
-	return t
+// machineTimeOf adds up the CPU times of the machine. Processes that are nice give way, so their time is not busy.
+func machineTimeOf(cpu procfs.CPUStat, at time.Time) machineTime {
+	busy := cpu.User + cpu.System + cpu.IRQ + cpu.SoftIRQ + cpu.Steal
+	return machineTime{at: at, busy: busy, stolen: cpu.Steal, all: busy + cpu.Nice + cpu.Idle + cpu.Iowait}
 }
 
 // busyBetween takes the last sample before from and the first after to, or the nearest that there are.
@@ -77,5 +63,5 @@ func busyBetween(samples []machineTime, from, to time.Time) *float64 {
 	if last.all <= first.all {
 		return nil
 	}
-	return new(float64(last.busy-first.busy) / float64(last.all-first.all))
+	return new((last.busy - first.busy) / (last.all - first.all))
 }

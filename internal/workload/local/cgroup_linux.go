@@ -2,14 +2,14 @@ package local
 
 import (
 	"fmt"
-	"strconv"
 
+	"github.com/plimsoll/plimsoll/internal/process/proc"
 	"github.com/plimsoll/plimsoll/observer"
 )
 
 // CgroupOf returns the cgroup that a process is in.
 func CgroupOf(pid int) (observer.Cgroup, error) {
-	unified, v1, err := hierarchiesOf(strconv.Itoa(pid))
+	unified, v1, err := hierarchiesOf(proc.Folder(pid))
 	if err != nil {
 		return observer.Cgroup{}, fmt.Errorf("find the cgroup of process %d: %w", pid, err)
 	}

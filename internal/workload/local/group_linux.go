@@ -17,6 +17,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/process/proc"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/observer/cgroup"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -250,7 +251,7 @@ func (g *group) spawnV2(cmd *exec.Cmd) error {
 // starts no thread from a locked one, so nothing else follows.
 func (g *group) spawnV1(cmd *exec.Cmd) error {
 	thread := strconv.Itoa(unix.Gettid())
-	_, v1, err := hierarchiesOf("self")
+	_, v1, err := hierarchiesOf(proc.Self)
 	if err != nil {
 		return err
 	}

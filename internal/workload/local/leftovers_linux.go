@@ -9,6 +9,8 @@ import (
 	"slices"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/plimsoll/plimsoll/internal/process/proc"
 )
 
 // runFolder matches the names that runName makes.
@@ -17,7 +19,7 @@ var runFolder = regexp.MustCompile(`^plimsoll-[0-9]+-[0-9a-f]{8}$`)
 // clearLeftovers ends the processes and removes the cgroups of killed runs, and returns one line for each run. A live run holds a
 // lock on its folder, which ends with its process, so neither reused process IDs nor other PID namespaces confuse it.
 func clearLeftovers() (said []string, err error) {
-	unified, v1, err := hierarchiesOf("self")
+	unified, v1, err := hierarchiesOf(proc.Self)
 	if err != nil {
 		return nil, err
 	}

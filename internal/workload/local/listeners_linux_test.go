@@ -2,7 +2,6 @@ package local
 
 import (
 	"net"
-	"net/netip"
 	"os/exec"
 	"strings"
 	"testing"
@@ -67,19 +66,5 @@ func TestListensWhereItShould(t *testing.T) {
 	l.replicas[0].address = "127.0.0.1:1" // as if the worker that served had been killed, and another port were still open
 	if why := doubtOf(l); why != "" {
 		t.Errorf("doubt of a service that was Ready: %q", why)
-	}
-}
-
-func TestParseSocket(t *testing.T) {
-	for text, want := range map[string]string{ // of an x86 machine
-		"0100007F:1F90":                         "127.0.0.1:8080",
-		"00000000000000000000000001000000:0050": "[::1]:80",
-		"0000000000000000FFFF00000100007F:0050": "[::ffff:127.0.0.1]:80",
-		"0100007F":                              "", "0100:0050": "", "x:0050": "",
-	} {
-		got, ok := parseSocket(text)
-		if ok != (want != "") || ok && got != netip.MustParseAddrPort(want) {
-			t.Errorf("%s: %v %v, want %s", text, got, ok, want)
-		}
 	}
 }

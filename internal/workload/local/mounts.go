@@ -3,6 +3,8 @@ package local
 import (
 	"path"
 	"strings"
+
+	"github.com/prometheus/procfs"
 )
 
 // hierarchy is one mounted cgroup hierarchy as this process sees it.
@@ -11,20 +13,27 @@ type hierarchy struct {
 	root, own string
 }
 
-// hierarchies returns the unified hierarchy of version 2 and, by controller, those of version 1. A missing one is zero. mountinfo
-// and self are the contents of /proc/self/mountinfo and /proc/self/cgroup.
-func hierarchies(mountinfo, self string) (unified hierarchy, v1 map[string]hierarchy) {
-	own := ownPaths(self)
+// hierarchies returns the unified hierarchy of version 2 and, by controller, those of version 1. A missing hierarchy is
+// zero. groups are the cgroups of one process.
+func hierarchies(mounts []*procfs.MountInfo, groups []procfs.Cgroup) (unified hierarchy, v1 map[string]hierarchy) {
+	own := map[string]string{} // by controller, and under "" for version 2
+	for _, g := range groups {
+		if len(g.Controllers) == 0 {
+			own[""] = g.Path
+		}
+		for _, controller := range g.Controllers {
+			own[controller] = g.Path
+		}
+	}
 	v1 = map[string]hierarchy{}
-	for line := range strings.Lines(mountinfo) {
-		m, ok := parseMount(line)
+	for _, m := range mounts {
 		switch {
-		case ok && m.kind == "cgroup2" && unified.root == "":
-			unified = hierarchy{root: m.point, own: below(m, own[""])}
-		case ok && m.kind == "cgroup":
-			for _, controller := range m.controllers {
+		case m.FSType == "cgroup2" && unified.root == "":
+			unified = hierarchyAt(m, own[""])
+		case m.FSType == "cgroup":
+			for controller := range m.SuperOptions {
 				if _, seen := v1[controller]; !seen {
-					v1[controller] = hierarchy{root: m.point, own: below(m, own[controller])}
+					v1[controller] = hierarchyAt(m, own[controller])
 				}
 			}
 		}
@@ -32,57 +41,16 @@ func hierarchies(mountinfo, self string) (unified hierarchy, v1 map[string]hiera
 	return unified, v1
 }
 
-// mount shows the part root of a hierarchy at point.
-type mount struct {
-	root, point, kind string
-	controllers       []string
-}
+// octalEscapes are those of the paths in mountinfo, which procfs leaves as they are.
+var octalEscapes = strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`)
 
-// parseMount reads a line of /proc/self/mountinfo (man 5 proc):
-//
-//	35 31 0:32 / /sys/fs/cgroup/memory rw,relatime - cgroup cgroup rw,memory
-func parseMount(line string) (m mount, ok bool) {
-	before, after, found := strings.Cut(line, " - ")
-	left, right := strings.Fields(before), strings.Fields(after)
-	if !found || len(left) < 5 || len(right) < 3 {
-		return mount{}, false
+// hierarchyAt returns the hierarchy of a mount, with the path of the cgroup own. Only the part below m.Root is mounted.
+// For a cgroup outside that part, the mount point is the nearest path.
+func hierarchyAt(m *procfs.MountInfo, own string) hierarchy {
+	point := octalEscapes.Replace(m.MountPoint)
+	rest, inside := strings.CutPrefix(own, octalEscapes.Replace(m.Root))
+	if !inside || strings.Contains(own, "..") {
+		return hierarchy{root: point, own: point}
 	}
-	return mount{root: unescape(left[3]), point: unescape(left[4]), kind: right[0],
-		controllers: strings.Split(right[2], ",")}, true
-}
-
-// unescape undoes the octal escapes of mountinfo.
-func unescape(s string) string {
-	return strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`).Replace(s)
-}
-
-// ownPaths maps each controller (and "" for version 2) to this process's cgroup, from /proc/self/cgroup:
-//
-//	4:memory:/user.slice
-//	0::/user.slice/user-1000.slice
-func ownPaths(self string) map[string]string {
-	own := map[string]string{}
-	for line := range strings.Lines(self) {
-		parts := strings.SplitN(strings.TrimSuffix(line, "\n"), ":", 3)
-		if len(parts) != 3 {
-			continue
-		}
-		for _, controller := range strings.Split(parts[1], ",") {
-			own[controller] = parts[2]
-		}
-	}
-	return own
-}
-
-// below is the path of the cgroup own. Only the part below m.root is mounted; for a cgroup outside it, the mount point is the
-// nearest.
-func below(m mount, own string) string {
-	if own == "" || strings.Contains(own, "..") {
-		return m.point
-	}
-	rest, inside := strings.CutPrefix(own, m.root)
-	if !inside {
-		return m.point
-	}
-	return path.Join(m.point, rest)
+	return hierarchy{root: point, own: path.Join(point, rest)}
 }

@@ -1,12 +1,15 @@
 package local
 
 import (
-	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/prometheus/procfs"
+
+	"github.com/plimsoll/plimsoll/internal/process/proc"
 )
 
-// Each folder of testdata holds the mountinfo and cgroup file of a process on the kind of machine it is named for.
+// Each folder of testdata holds the mountinfo and cgroup file of process 1 on the kind of machine it is named for.
 func TestHierarchies(t *testing.T) {
 	for _, test := range []struct {
 		machine              string
@@ -28,7 +31,7 @@ func TestHierarchies(t *testing.T) {
 		{machine: "no-cgroups"},
 	} {
 		t.Run(test.machine, func(t *testing.T) {
-			unified, v1 := hierarchies(recorded(t, test.machine, "mountinfo"), recorded(t, test.machine, "cgroup"))
+			unified, v1 := hierarchies(recorded(t, test.machine))
 			if unified != test.unified {
 				t.Errorf("unified: %+v, want %+v", unified, test.unified)
 			}
@@ -41,27 +44,23 @@ func TestHierarchies(t *testing.T) {
 	}
 }
 
-func recorded(t *testing.T, machine, name string) string {
+func recorded(t *testing.T, machine string) ([]*procfs.MountInfo, []procfs.Cgroup) {
 	t.Helper()
-	data, err := os.ReadFile(filepath.Join("testdata", machine, name))
+	dir := filepath.Join("testdata", machine, "1")
+	mounts, err := proc.Read(dir, procfs.Proc.MountInfo)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return string(data)
+	groups, err := proc.Read(dir, procfs.Proc.Cgroups)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return mounts, groups
 }
 
-func FuzzHierarchies(f *testing.F) {
-	f.Add("35 31 0:32 / /sys/fs/cgroup/memory rw - cgroup cgroup rw,memory\n", "4:memory:/a\n0::/b\n")
-	f.Add("1 2 3 - cgroup2\n", "::\n")
-	f.Fuzz(func(t *testing.T, mountinfo, self string) {
-		unified, v1 := hierarchies(mountinfo, self)
-		if unified.root == "" && unified.own != "" {
-			t.Errorf("a cgroup without a mount: %+v", unified)
-		}
-		for controller, h := range v1 {
-			if h.root == "" && h.own != "" {
-				t.Errorf("%s: a cgroup without a mount: %+v", controller, h)
-			}
-		}
-	})
+func TestMountPointWithASpace(t *testing.T) {
+	got := hierarchyAt(&procfs.MountInfo{Root: `/a\040b`, MountPoint: `/my\040groups`}, "/a b/c")
+	if want := (hierarchy{"/my groups", "/my groups/c"}); got != want {
+		t.Errorf("%+v, want %+v", got, want)
+	}
 }

@@ -4,12 +4,13 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"path/filepath"
-	"strconv"
 	"strings"
 	"time"
 
+	"github.com/prometheus/procfs"
+
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/process/proc"
 	"github.com/plimsoll/plimsoll/internal/sleep"
 )
 
@@ -35,7 +36,7 @@ func AwaitCalm(ctx context.Context, most time.Duration) {
 	}
 }
 
-// use is the CPU time of the machine and of each process, in ticks.
+// use is the CPU time of the machine and of each process.
 type use struct {
 	machine   machineTime
 	processes map[int]processTime
@@ -44,43 +45,28 @@ type use struct {
 type processTime struct {
 	name   string
 	parent int
-	// ticks include those of children that have ended.
-	ticks int64
+	// seconds include those of children that have ended.
+	seconds float64
 }
 
 // readUse leaves out what it can't read, such as a process that has just ended.
 func readUse() use {
-	stat, _ := os.ReadFile("/proc/stat")
-	u := use{machineTimeOf(string(stat), time.Now()), map[int]processTime{}}
-	paths, _ := filepath.Glob("/proc/[0-9]*/stat") // the pattern is valid
-	for _, path := range paths {
-		text, _ := os.ReadFile(path)
-		if id, p, ok := processTimeOf(string(text)); ok {
-			u.processes[id] = p
+	machine, _ := proc.Machine()
+	u := use{machineTimeOf(machine.CPUTotal, time.Now()), map[int]processTime{}}
+	processes, _ := procfs.AllProcs()
+	for _, p := range processes {
+		if stat, err := p.Stat(); err == nil {
+			u.processes[p.PID] = processTimeOf(stat)
 		}
 	}
 	return u
 }
 
-// processTimeOf reads "ID (NAME) STATE PARENT …", as proc_pid_stat(5) describes. A name may hold spaces and brackets.
-func processTimeOf(stat string) (id int, p processTime, ok bool) {
-	const parent, userTime, times = 1, 11, 4
-	from, to := strings.Index(stat, " ("), strings.LastIndex(stat, ") ")
-	if from < 0 || to < from {
-		return 0, p, false
-	}
-	fields := strings.Fields(stat[to+2:])
-	id, err := strconv.Atoi(stat[:from])
-	if err != nil || len(fields) < userTime+times {
-		return 0, p, false
-	}
-	p.name = stat[from+2 : to]
-	p.parent, _ = strconv.Atoi(fields[parent])
-	for _, field := range fields[userTime : userTime+times] {
-		ticks, _ := strconv.ParseInt(field, 10, 64)
-		p.ticks += ticks
-	}
-	return id, p, true
+// processTimeOf adds up the CPU time of a process and of its children that have ended.
+func processTimeOf(stat procfs.ProcStat) processTime {
+	const ticksPerSecond = 100 // USER_HZ
+	ofChildren := float64(stat.CUTime+stat.CSTime) / ticksPerSecond
+	return processTime{name: stat.Comm, parent: stat.PPID, seconds: stat.CPUTime() + ofChildren}
 }
 
 // descends is true for root too.
@@ -94,42 +80,43 @@ func (u use) descends(id, root int) bool {
 	return id == root
 }
 
-func (u use) ticksBelow(root int) (ticks int64) {
+func (u use) secondsBelow(root int) (seconds float64) {
 	for id, p := range u.processes {
 		if u.descends(id, root) {
-			ticks += p.ticks
+			seconds += p.seconds
 		}
 	}
-	return ticks
+	return seconds
 }
 
 // ownSince is the time of this process and its descendants. A worker that outlives its parent takes its whole time out of that sum, so
 // the descendants that are still there give a lower bound.
-func (u use) ownSince(before use, self int) int64 {
-	var living int64
+func (u use) ownSince(before use, self int) float64 {
+	var living float64
 	for id, p := range u.processes {
 		if id != self && u.descends(id, self) {
-			living += p.ticks - before.processes[id].ticks
+			living += p.seconds - before.processes[id].seconds
 		}
 	}
-	return max(living, u.ticksBelow(self)-before.ticksBelow(self))
+	return max(living, u.secondsBelow(self)-before.secondsBelow(self))
 }
 
 // busySince is like "its host takes 57% of the CPU (steal)". self is the id of this process.
 func (u use) busySince(before use, self int) string {
-	all := float64(u.machine.all - before.machine.all)
+	all := u.machine.all - before.machine.all
 	if all <= 0 {
 		return ""
 	}
-	stolen := float64(u.machine.stolen-before.machine.stolen) / all
-	others := float64(u.machine.busy-before.machine.busy-u.ownSince(before, self))/all - stolen
+	stolen := (u.machine.stolen - before.machine.stolen) / all
+	others := (u.machine.busy-before.machine.busy-u.ownSince(before, self))/all - stolen
 	var causes []string
 	if stolen >= busySteal {
 		causes = append(causes, fmt.Sprintf("its host takes %s of the CPU (steal)", units.Percent(stolen)))
 	}
 	if others >= busyOthers {
 		who := "other programs"
-		if name, ticks := u.busiestSince(before, self); float64(ticks)/all >= others/4 { // else most of them are hidden, as from a container
+		name, seconds := u.busiestSince(before, self)
+		if seconds/all >= others/4 { // else most of them are hidden, as from a container
 			who = fmt.Sprintf("%q and others", name)
 		}
 		causes = append(causes, fmt.Sprintf("%s use %s of the CPU", who, units.Percent(others)))
@@ -138,14 +125,14 @@ func (u use) busySince(before use, self int) string {
 }
 
 // busiestSince adds up the other processes that have one name.
-func (u use) busiestSince(before use, self int) (name string, ticks int64) {
-	byName := map[string]int64{}
+func (u use) busiestSince(before use, self int) (name string, seconds float64) {
+	byName := map[string]float64{}
 	for id, p := range u.processes {
 		if !u.descends(id, self) {
-			if byName[p.name] += p.ticks - before.processes[id].ticks; byName[p.name] > ticks {
-				name, ticks = p.name, byName[p.name]
+			if byName[p.name] += p.seconds - before.processes[id].seconds; byName[p.name] > seconds {
+				name, seconds = p.name, byName[p.name]
 			}
 		}
 	}
-	return name, ticks
+	return name, seconds
 }

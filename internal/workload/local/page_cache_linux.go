@@ -1,15 +1,16 @@
 package local
 
 import (
-	"bufio"
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
+	"slices"
 
+	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
+
+	"github.com/plimsoll/plimsoll/internal/process/proc"
 )
 
 // rememberFiles notes the files that the running replicas have mapped or open.
@@ -17,7 +18,7 @@ func (l *Local) rememberFiles() {
 	for _, r := range l.replicas {
 		for _, c := range r.containers {
 			for _, pid := range c.group.processes() {
-				for _, path := range append(mapped(pid), opened(pid)...) {
+				for _, path := range filesOf(pid) {
 					l.files[path] = true
 				}
 			}
@@ -79,31 +80,12 @@ func dropPages(path string) {
 	_ = unix.Fadvise(int(f.Fd()), 0, 0, unix.FADV_DONTNEED)
 }
 
-// mapped lists the files that a process has mapped.
-func mapped(pid int) []string {
-	maps, err := os.Open(fmt.Sprintf("/proc/%d/maps", pid))
-	if err != nil {
-		return nil
+// filesOf returns the files that a process has mapped or open, such as its libraries and the files of a database.
+func filesOf(pid int) []string {
+	paths, _ := proc.Read(proc.Folder(pid), procfs.Proc.FileDescriptorTargets) // the process may have ended
+	mappings, _ := proc.Read(proc.Folder(pid), procfs.Proc.ProcMaps)
+	for _, m := range mappings {
+		paths = append(paths, m.Pathname)
 	}
-	defer maps.Close()
-	var paths []string
-	for lines := bufio.NewScanner(maps); lines.Scan(); {
-		// address perms offset dev inode path
-		if _, path, found := strings.Cut(lines.Text(), "/"); found {
-			paths = append(paths, "/"+path)
-		}
-	}
-	return paths
-}
-
-// opened lists the files that a process has open, such as those of a database.
-func opened(pid int) []string {
-	links, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", pid))
-	var paths []string
-	for _, link := range links {
-		if path, err := os.Readlink(link); err == nil && filepath.IsAbs(path) { // not "socket:[7]"
-			paths = append(paths, path)
-		}
-	}
-	return paths
+	return slices.DeleteFunc(paths, func(path string) bool { return !filepath.IsAbs(path) }) // such as "socket:[7]" or "[heap]"
 }

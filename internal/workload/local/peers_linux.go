@@ -2,15 +2,8 @@ package local
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"io/fs"
 	"maps"
-	"os"
-	"path/filepath"
 	"time"
-
-	"golang.org/x/sys/unix"
 
 	"github.com/plimsoll/plimsoll/observer/connections"
 	"github.com/plimsoll/plimsoll/trial"
@@ -31,23 +24,4 @@ func (l *Local) WatchPeers(context.Context) func(from, to time.Time) []trial.Pee
 		return all, nil
 	})
 	return func(from, to time.Time) []trial.Peer { return connections.Peers(seen(), from, to) }
-}
-
-func addSockets(all map[uint32]bool, pid int) error {
-	folder := fmt.Sprintf("/proc/%d/fd", pid)
-	files, err := os.ReadDir(folder)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, unix.ESRCH) { // it may have ended
-		return err
-	}
-	for _, f := range files {
-		var inode uint32
-		target, err := os.Readlink(filepath.Join(folder, f.Name()))
-		if errors.Is(err, fs.ErrPermission) {
-			return err
-		}
-		if n, _ := fmt.Sscanf(target, "socket:[%d]", &inode); n == 1 {
-			all[inode] = true
-		}
-	}
-	return nil
 }

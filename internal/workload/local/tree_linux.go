@@ -11,9 +11,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/process/proc"
 	"github.com/plimsoll/plimsoll/observer"
 )
 
@@ -34,7 +36,7 @@ type tree struct {
 // openTree works below this process's own cgroup if it can, else at the root. The error wraps ErrNoCgroup if neither can be
 // written.
 func openTree() (*tree, error) {
-	unified, v1, err := hierarchiesOf("self")
+	unified, v1, err := hierarchiesOf(proc.Self)
 	if err != nil {
 		return nil, err
 	}
@@ -48,17 +50,17 @@ func openTree() (*tree, error) {
 	return openV2(unified, name)
 }
 
-// hierarchiesOf returns the hierarchies with the cgroups of a process, which is an ID or "self".
-func hierarchiesOf(process string) (unified hierarchy, v1 map[string]hierarchy, err error) {
-	mountinfo, err := os.ReadFile("/proc/self/mountinfo")
+// hierarchiesOf returns the hierarchies with the cgroups of the process that has this folder in /proc.
+func hierarchiesOf(dir string) (unified hierarchy, v1 map[string]hierarchy, err error) {
+	mounts, err := procfs.GetMounts()
 	if err != nil {
 		return hierarchy{}, nil, err
 	}
-	groups, err := os.ReadFile("/proc/" + process + "/cgroup")
+	groups, err := proc.Read(dir, procfs.Proc.Cgroups)
 	if err != nil {
 		return hierarchy{}, nil, err
 	}
-	unified, v1 = hierarchies(string(mountinfo), string(groups))
+	unified, v1 = hierarchies(mounts, groups)
 	return unified, v1, nil
 }
 
