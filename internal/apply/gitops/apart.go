@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
-	"github.com/plimsoll/plimsoll/internal/apply/gitops/yamledit"
+	"github.com/plimsoll/plimsoll/internal/yamledit"
 	"github.com/plimsoll/plimsoll/reports"
 )
 

@@ -15,6 +15,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/ci"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -192,14 +193,14 @@ func (b *branch) isUpToDate(ctx context.Context) bool {
 
 // checkFolder fails if the folder has none of the scanned workloads. Each alone may come from another repository.
 func (b *branch) checkFolder(ctx context.Context, all []change) error {
-	hasOtherCause := func(l leftOut) bool { return l.isFailure() || !sources.IsAbsent(l) }
+	hasOtherCause := func(l leftOut) bool { return l.isFailure() || !render.IsAbsent(l) }
 	absent := slices.DeleteFunc(slices.Clone(b.left), hasOtherCause)
 	if len(absent) == 0 || len(absent) < len(all) {
 		return nil
 	}
 	for _, p := range b.Judged {
 		_, err := b.planner.Plan(ctx, sources.Want{Kind: p.Kind, Namespace: p.Namespace, Name: p.Name})
-		if !sources.IsAbsent(err) {
+		if !render.IsAbsent(err) {
 			return nil
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -24,9 +25,9 @@ const DefaultNoise = 10
 // Config says where results go.
 type Config struct {
 	// Where is as the user typed it, without Root, Remotes and Branch.
-	sources.Where
+	render.Where
 	// SetFlags add to the values that the test of a chart got with --set, and override them.
-	SetFlags sources.SetFlags
+	SetFlags render.SetFlags
 	// Namespace replaces that of the reports. Without the word "cluster" in Allow, values there only rise.
 	Namespace string
 	Allow     []string

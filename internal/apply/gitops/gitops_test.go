@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -63,7 +63,7 @@ type clone struct {
 func cloneOf(t *testing.T) *clone {
 	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
 	c := &clone{T: t, bare: t.TempDir()}
-	c.Config = Config{Where: sources.Where{Path: t.TempDir()}, Remote: "origin", BranchPrefix: "plimsoll", Noise: DefaultNoise, Out: &c.out, Say: func(s string) { c.said.WriteString(s + "\n") }}
+	c.Config = Config{Where: render.Where{Path: t.TempDir()}, Remote: "origin", BranchPrefix: "plimsoll", Noise: DefaultNoise, Out: &c.out, Say: func(s string) { c.said.WriteString(s + "\n") }}
 	c.write("web.yaml", webManifest)
 	for _, line := range []string{"init -q --bare -b main " + c.bare, "init -q -b main", "config user.name Test", "config user.email test@example.com",
 		"remote add origin " + c.bare, "add .", "commit -qm first", "push -q origin main"} {

@@ -10,6 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/apply"
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/render"
 )
 
 // ignoredAmong returns the files that Git ignores. It asks Git, because a committed file is not ignored even if a
@@ -26,12 +27,12 @@ func (c Config) ignoredAmong(ctx context.Context, files []string) []string {
 // unseenValues returns the files of values that no commit can hold: those that Git ignores, and those that lie in no
 // checkout. Teams keep passwords in such files, so the edit goes to the last of the other files.
 func (c Config) unseenValues(ctx context.Context) []string {
-	if slices.Contains(c.Allow, apply.AllowIgnored) || !sources.IsInCheckout(c.Root) {
+	if slices.Contains(c.Allow, apply.AllowIgnored) || !render.IsInCheckout(c.Root) {
 		return nil
 	}
 	var unseen []string
 	for _, file := range c.Values {
-		if !sources.IsInCheckout(file) || len(c.ignoredAmong(ctx, []string{file})) > 0 {
+		if !render.IsInCheckout(file) || len(c.ignoredAmong(ctx, []string{file})) > 0 {
 			unseen = append(unseen, file)
 		}
 	}

@@ -4,9 +4,9 @@ import (
 	"fmt"
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
-	"github.com/plimsoll/plimsoll/internal/apply/gitops/yamledit"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/owners"
+	"github.com/plimsoll/plimsoll/internal/yamledit"
 )
 
 // checkOwners reads the annotations in the checkout, which may be newer than those that a scan saw in the cluster.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -21,7 +22,7 @@ type past struct {
 	repository repository
 	tip        string
 	// where is the checkout at tip. Each earlier commit gets a folder in scratch.
-	where    sources.Where
+	where    render.Where
 	scratch  string
 	planners map[string]*sources.Planner
 	states   map[time.Time][]state
@@ -37,7 +38,7 @@ type state struct {
 	until time.Time
 }
 
-func newPast(r repository, tip string, where sources.Where, scratch string) *past {
+func newPast(r repository, tip string, where render.Where, scratch string) *past {
 	return &past{r, tip, where, scratch, map[string]*sources.Planner{}, map[time.Time][]state{}}
 }
 
@@ -133,7 +134,7 @@ func (p *past) lastOther(ctx context.Context, since time.Time, want sources.Want
 }
 
 // movedTo returns where for a copy of its checkout in the folder root.
-func movedTo(root string, where sources.Where) sources.Where {
+func movedTo(root string, where render.Where) render.Where {
 	move := func(path string) string {
 		if slices.Contains(where.Unseen, path) { // no commit has this file
 			return path

@@ -13,6 +13,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -25,7 +26,7 @@ func (c Config) planAsDecided(ctx context.Context, r *result) (sources.Edit, err
 	}
 	find = c.forProduction(r, find)
 	e, err := find(ctx, r.want)
-	if sources.IsAbsent(err) && fault.KindOf(err) != fault.Input && c.isRoutine(*r) {
+	if render.IsAbsent(err) && fault.KindOf(err) != fault.Input && c.isRoutine(*r) {
 		return e, apply.Left(fmt.Errorf("it has no manifest here, so another repository may deploy it; %w", err))
 	}
 	if err != nil {

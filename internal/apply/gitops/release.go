@@ -6,16 +6,17 @@ import (
 	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // narrowed returns the place that was tested, if the release came from manifests below where.Path. The values then go
 // back into the same files, although the checkout may have the workload in other overlays too.
-func narrowed(where sources.Where, release *trial.Release) sources.Where {
+func narrowed(where render.Where, release *trial.Release) render.Where {
 	if release == nil || release.Manifests == "" || where.Chart != "" || len(where.Values) > 0 {
 		return where
 	}
-	tested, err := sources.Where{Path: release.Manifests, Values: release.Values}.Resolved()
+	tested, err := render.Where{Path: release.Manifests, Values: release.Values}.Resolved()
 	if err != nil { // the test ran in another folder
 		return where
 	}
@@ -33,7 +34,7 @@ func narrowed(where sources.Where, release *trial.Release) sources.Where {
 
 // renderedAsTested returns where with what the test has told Helm beside the files. The user's own --set replaces a
 // stored value. A secret value was not stored, so a placeholder stands for that value.
-func renderedAsTested(where sources.Where, release *trial.Release) sources.Where {
+func renderedAsTested(where render.Where, release *trial.Release) render.Where {
 	if release == nil {
 		return where
 	}
@@ -42,7 +43,7 @@ func renderedAsTested(where sources.Where, release *trial.Release) sources.Where
 	var stored []trial.HelmValue
 	for _, v := range release.Set {
 		if v.Secret {
-			v.Value = sources.UnknownValue
+			v.Value = render.UnknownValue
 		}
 		if !slices.ContainsFunc(where.Set, func(given trial.HelmValue) bool { return given.Key == v.Key }) {
 			stored = append(stored, v)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -34,7 +35,7 @@ func MergedIn(ctx context.Context, folder string) Merged {
 	r := repository{root: root, index: filepath.Join(scratch, "index")}
 	commits, _ := r.withRecords(ctx, "HEAD") // a repository without a commit has none
 	commits = slices.DeleteFunc(commits, func(c commit) bool { return strings.HasPrefix(c.message, revertsTitle) })
-	where := sources.Where{Root: root, Path: root}
+	where := render.Where{Root: root, Path: root}
 	where.Remotes, where.Branch = r.identity(ctx)
 	return Merged{commits, newPast(r, "HEAD", where, scratch), r.isShallow(ctx)}
 }

@@ -13,9 +13,9 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops"
-	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/operator/api"
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 )
 
@@ -59,7 +59,7 @@ func (p *Pod) propose(ctx context.Context, report string) (string, error) {
 		return "", fmt.Errorf("git clone: %w: %s", err, out)
 	}
 	in := func(path string) string { return filepath.Join(dir, filepath.Clean("/"+path)) }
-	where := sources.Where{Path: in(to.Path), Release: to.Release}
+	where := render.Where{Path: in(to.Path), Release: to.Release}
 	if to.Chart != "" {
 		where.Chart = in(to.Chart)
 	}

@@ -11,9 +11,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/manifest"
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/internal/session/release"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
@@ -86,7 +86,7 @@ func (in *interpreter) classify(a *argument) (err error) {
 
 // kindOfFile returns what a file or a pipe holds, by its content.
 func (in *interpreter) kindOfFile(a *argument, isCompose bool) (kind, error) {
-	if sources.IsRendered(a.text) {
+	if render.IsRendered(a.text) {
 		return manifests, nil
 	}
 	saved, err := in.meaning.Piped.ReadBytes(a.text, nil, input.MaxManifests)

@@ -9,11 +9,11 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/manifest"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -90,9 +90,9 @@ func (c Chart) Warning() string {
 
 // chartRenderer renders one chart, under as many names as it takes to find the installed release.
 type chartRenderer struct {
-	where sources.Where
+	where render.Where
 	// want has the namespace, and the workload if the user has named one.
-	want    sources.Want
+	want    render.Workload
 	cluster *Cluster
 	// followsManifests is that of the Request.
 	followsManifests bool
@@ -102,7 +102,7 @@ type chartRenderer struct {
 
 // rendering is a chart with the objects that it has under one name.
 type rendering struct {
-	sources.Rendered
+	render.Rendered
 	objects []unstructured.Unstructured
 }
 
@@ -113,14 +113,14 @@ func (r rendering) has(object string) bool {
 
 // place is what one overlay, chart or plain file deploys.
 type place struct {
-	sources.Rendered
+	render.Rendered
 	chart Chart
 	// usual is the only workload of a chart that does not come from a subchart. It may be empty.
 	usual string
 }
 
-// renderAsInstalled is sources.Render, except that a chart is rendered as Helm would install it in the test's cluster.
-func (c Config) renderAsInstalled(ctx context.Context, where sources.Where, want sources.Want, request Request,
+// renderAsInstalled is render.Render, except that a chart is rendered as Helm would install it in the test's cluster.
+func (c Config) renderAsInstalled(ctx context.Context, where render.Where, want render.Workload, request Request,
 ) ([]place, error) {
 	r := chartRenderer{where: where, want: want, cluster: request.Cluster, followsManifests: request.FollowsManifests}
 	r.images, _ = c.parseImages() // Read has reported a mistake
@@ -131,15 +131,15 @@ func (c Config) renderAsInstalled(ctx context.Context, where sources.Where, want
 		}
 		return r.places(ctx)
 	}
-	all, err := sources.Render(ctx, where, want)
+	all, err := render.Render(ctx, where, want)
 	if len(all) == 1 && all[0].HelmRelease != "" { // the folder has led to a chart
 		return r.places(ctx)
 	}
 	return placesOf(all), err
 }
 
-func placesOf(all []sources.Rendered) []place {
-	return lists.Map(all, func(r sources.Rendered) place { return place{Rendered: r} })
+func placesOf(all []render.Rendered) []place {
+	return lists.Map(all, func(r render.Rendered) place { return place{Rendered: r} })
 }
 
 // places renders the chart with the cluster's version and APIs, and under the name of the installed release.
@@ -153,7 +153,7 @@ func (r *chartRenderer) places(ctx context.Context) ([]place, error) {
 	}
 	r.where.KubeVersion = capabilities.Version
 	r.where.APIVersions = capabilities.APIs
-	all, err := sources.Render(ctx, r.where, r.want)
+	all, err := render.Render(ctx, r.where, r.want)
 	if err != nil || len(all) != 1 {
 		return placesOf(all), err
 	}
@@ -186,16 +186,16 @@ func (r *chartRenderer) inItsOwnNamespace(ctx context.Context, first rendering) 
 		return first, nil
 	}
 	r.want.Namespace = tested[0].GetNamespace()
-	return r.render(ctx, first.HelmRelease, sources.Want{})
+	return r.render(ctx, first.HelmRelease, render.Workload{})
 }
 
 // render renders the chart under the name of a release. If the name is empty, it is derived from the wanted workload.
 // The rendering has no objects if the chart has no workload, or not the wanted one.
-func (r *chartRenderer) render(ctx context.Context, release string, want sources.Want) (rendering, error) {
+func (r *chartRenderer) render(ctx context.Context, release string, want render.Workload) (rendering, error) {
 	where := r.where
 	where.Release = release
 	want.Namespace = r.want.Namespace
-	places, err := sources.Render(ctx, where, want)
+	places, err := render.Render(ctx, where, want)
 	if err != nil || len(places) != 1 {
 		return rendering{}, err
 	}
@@ -203,7 +203,7 @@ func (r *chartRenderer) render(ctx context.Context, release string, want sources
 }
 
 // parseRendering returns the rendered chart together with its objects.
-func parseRendering(chart sources.Rendered) (rendering, error) {
+func parseRendering(chart render.Rendered) (rendering, error) {
 	set, err := manifest.Parse(chart.Place, chart.YAML)
 	r := rendering{Rendered: chart}
 	for _, o := range set.Objects {

@@ -11,8 +11,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
@@ -134,11 +134,11 @@ func (r *chartRenderer) kinOf(rendered rendering, running []deployed.Installed) 
 // runsImageOf reports whether the running workload has the images of the tested one, with any tags. The tested version
 // may add containers, but a shared sidecar alone says nothing.
 func (r *chartRenderer) runsImageOf(tested, running deployed.Installed) bool {
-	programs := lists.Map(slices.Collect(maps.Values(running.Images)), sources.ProgramOf)
+	programs := lists.Map(slices.Collect(maps.Values(running.Images)), render.ProgramOf)
 	missing := 0
 	for container, image := range tested.Images {
-		if !slices.Contains(programs, sources.ProgramOf(image)) &&
-			!slices.Contains(programs, sources.ProgramOf(cmp.Or(r.images[container], image))) {
+		if !slices.Contains(programs, render.ProgramOf(image)) &&
+			!slices.Contains(programs, render.ProgramOf(cmp.Or(r.images[container], image))) {
 			missing++
 		}
 	}
@@ -179,7 +179,7 @@ func (r *chartRenderer) releaseOf(ctx context.Context, w deployed.Installed, isS
 		rendered := first
 		var err error
 		if name != first.HelmRelease {
-			rendered, err = r.render(ctx, name, sources.Want{})
+			rendered, err = r.render(ctx, name, render.Workload{})
 		}
 		if (isSure && w.ByHelm) || (err == nil && rendered.has(w.Object)) {
 			return rendered, err
@@ -189,7 +189,7 @@ func (r *chartRenderer) releaseOf(ctx context.Context, w deployed.Installed, isS
 		return rendering{}, ctx.Err()
 	}
 	target, _ := deployed.ParseTarget("", w.Object) // it was made from a target
-	return r.render(ctx, "", sources.Want{Kind: target.Name, Name: target.Object})
+	return r.render(ctx, "", render.Workload{Kind: target.Name, Name: target.Object})
 }
 
 // isRunning reports whether the namespace has the tested workload under the name that it has in the rendering.

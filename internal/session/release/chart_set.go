@@ -7,10 +7,10 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -25,7 +25,7 @@ func withoutSecrets(set []trial.HelmValue, rendered []unstructured.Unstructured)
 	secret, public := textsOf(rendered)
 	set = slices.Clone(set)
 	for i, v := range set {
-		value := sources.PlainValue(v)
+		value := render.PlainValue(v)
 		parts := []string{value}
 		if strings.HasPrefix(value, "{") {
 			parts = strings.Split(strings.Trim(value, "{}"), ",")
@@ -33,7 +33,7 @@ func withoutSecrets(set []trial.HelmValue, rendered []unstructured.Unstructured)
 		isInSecret := slices.ContainsFunc(parts, func(part string) bool {
 			return len(part) >= shortestSecret && occursIn(secret, part) && !occursIn(public, part)
 		})
-		if v.Secret || (isInSecret && !sources.IsSwitch(v)) {
+		if v.Secret || (isInSecret && !render.IsSwitch(v)) {
 			set[i].Secret = true
 			set[i].Value = ""
 		}
@@ -126,7 +126,7 @@ func (c Config) SavedSet() []string {
 		if v.Secret {
 			v.Value = savedValue(v.Key)
 		}
-		return sources.SetFlagOf(v) + "=" + v.Key + "=" + v.Value
+		return render.SetFlagOf(v) + "=" + v.Key + "=" + v.Value
 	})
 }
 
@@ -149,7 +149,7 @@ func (c Config) setArguments() string {
 		if v.Secret {
 			word = shell.Word(v.Key+"=") + `"${` + variableOf(v.Key) + `:?}"`
 		}
-		text += " " + sources.SetFlagOf(v) + " " + word
+		text += " " + render.SetFlagOf(v) + " " + word
 	}
 	return text
 }

@@ -12,9 +12,9 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/test/chart"
 )
@@ -79,7 +79,7 @@ func TestAChartGetsTheNameOfItsInstalledRelease(t *testing.T) {
 	database := installed("deploy/db-pg", "pg", "pg", "db")
 	renamed := installed("deploy/books", "ledger", "shop/ledger:1", "books")
 	renamed.ByHelm = true
-	withValues := Config{SetFlags: sources.SetFlags{Set: []string{"tag=3"}}}
+	withValues := Config{SetFlags: render.SetFlags{Set: []string{"tag=3"}}}
 	for name, c := range map[string]struct {
 		config           Config
 		object           string
@@ -161,7 +161,7 @@ func TestAChartSeesTheClusterAndTheNamespaceOfTheTest(t *testing.T) {
 
 func TestSecretValuesOfSetAreNeitherPrintedNorStored(t *testing.T) {
 	inFolderWithChart(t)
-	config := Config{Manifests: []string{"helm"}, SetFlags: sources.SetFlags{
+	config := Config{Manifests: []string{"helm"}, SetFlags: render.SetFlags{
 		Set:       []string{"db=hunter2,broker=hunter3", "api.token=hunter4,mail=hunter5,note=a b"},
 		SetString: []string{"tag=007"},
 	}}

@@ -12,11 +12,11 @@ import (
 
 	"sigs.k8s.io/kustomize/api/konfig"
 
-	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/manifest"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
@@ -42,7 +42,7 @@ func isChart(path string) bool {
 
 // folderOf returns the folder of an overlay or a chart that the user has named by its file, and else path.
 func folderOf(path string) string {
-	if info, err := os.Stat(path); err == nil && !info.IsDir() && sources.IsRendered(path) {
+	if info, err := os.Stat(path); err == nil && !info.IsDir() && render.IsRendered(path) {
 		return filepath.Dir(path)
 	}
 	return path
@@ -60,7 +60,7 @@ type contents struct {
 
 // read returns the objects of one file, pipe, folder, overlay or chart.
 func (c Config) read(ctx context.Context, path string, request Request) (contents, error) {
-	if sources.IsRendered(path) {
+	if render.IsRendered(path) {
 		return c.readRendered(ctx, path, request)
 	}
 	if info, err := os.Stat(path); err == nil && info.IsDir() && path != input.Stdin {
@@ -110,11 +110,11 @@ func (c Config) readRendered(ctx context.Context, path string, request Request) 
 
 // readSettingsOverlay returns the objects of an overlay without a workload, such as one that generates ConfigMaps.
 func readSettingsOverlay(ctx context.Context, path string, request Request) (contents, error) {
-	where, err := sources.Where{Path: cmp.Or(rootKustomization(path), folderOf(path))}.Resolved()
+	where, err := render.Where{Path: cmp.Or(rootKustomization(path), folderOf(path))}.Resolved()
 	if err != nil {
 		return contents{}, err
 	}
-	all, err := sources.Render(ctx, where, sources.Want{Namespace: request.Namespace, AnyObject: true})
+	all, err := render.Render(ctx, where, render.Workload{Namespace: request.Namespace, AnyObject: true})
 	if err != nil || len(all) == 0 {
 		return contents{}, err
 	}
@@ -126,11 +126,11 @@ func readSettingsOverlay(ctx context.Context, path string, request Request) (con
 func rootKustomization(path string) string {
 	folder := folderOf(path)
 	absolute, err := filepath.Abs(folder)
-	if err != nil || isChart(folder) || sources.RootOf(absolute) != absolute {
+	if err != nil || isChart(folder) || render.RootOf(absolute) != absolute {
 		return ""
 	}
 	for _, name := range konfig.RecognizedKustomizationFileNames() {
-		if file := filepath.Join(folder, name); sources.IsRendered(file) {
+		if file := filepath.Join(folder, name); render.IsRendered(file) {
 			return file
 		}
 	}
@@ -198,7 +198,7 @@ func (c Config) placesOrAll(ctx context.Context, path string, request Request) (
 
 // places renders the overlays, charts and files at path that have the wanted workload.
 func (c Config) places(ctx context.Context, path string, request Request) ([]place, error) {
-	where := sources.Where{Path: path}
+	where := render.Where{Path: path}
 	if isChart(path) {
 		where.Values = c.Values
 		where.Release = c.HelmRelease
@@ -207,7 +207,7 @@ func (c Config) places(ctx context.Context, path string, request Request) ([]pla
 	if err != nil {
 		return nil, err
 	}
-	want := sources.Want{Namespace: request.Namespace}
+	want := render.Workload{Namespace: request.Namespace}
 	if target, err := deployed.ParseTarget("", request.Object); err == nil { // choose reports a wrong name
 		want.Kind = target.Name
 		want.Name = target.Object

@@ -11,9 +11,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/manifest"
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 )
 
@@ -34,7 +34,7 @@ type tree struct {
 // FindManifests reports whether the folder is an overlay or a chart, or has manifests in or below it. If it finds none,
 // the error names a file that may be a manifest and can't be read.
 func FindManifests(folder string) (found bool, err error) {
-	if sources.IsRendered(folder) {
+	if render.IsRendered(folder) {
 		return true, nil
 	}
 	t := tree{visited: map[string]bool{}, endsAtFirst: true}
@@ -75,7 +75,7 @@ func (t *tree) addFolder(folder string) {
 				t.note(err)
 			}
 		case isForeignFolder(path):
-		case sources.IsRendered(path):
+		case render.IsRendered(path):
 			t.rendered = append(t.rendered, path)
 		default:
 			t.addFolder(path)

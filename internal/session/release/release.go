@@ -14,13 +14,13 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/manifest"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -33,7 +33,7 @@ type Config struct {
 	Values      []string
 	HelmRelease string
 	// SetFlags are further values for a chart. printedSet has the same without the secret ones, once they are known.
-	SetFlags   sources.SetFlags
+	SetFlags   render.SetFlags
 	printedSet []trial.HelmValue
 	// Images are written as CONTAINER=IMAGE.
 	Images []string

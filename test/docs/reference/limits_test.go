@@ -19,7 +19,7 @@ Access logs and HAR files may have any size, and Plimsoll leaves out a request w
 const (
 	inputFolder    = "internal/input"
 	recordedFolder = "internal/input/recorded"
-	yamlEditFolder = "internal/apply/gitops/yamledit"
+	yamlEditFolder = "internal/yamledit"
 )
 
 // limits has a row for each limit of a reader. The unit is empty for bytes.

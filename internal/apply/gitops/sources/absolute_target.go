@@ -4,7 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/plimsoll/plimsoll/internal/apply/gitops/yamledit"
+	"github.com/plimsoll/plimsoll/internal/render"
+	"github.com/plimsoll/plimsoll/internal/yamledit"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -13,14 +14,14 @@ import (
 func (c *changer) makeAbsolute(scaler trial.AutoscalerChange, v trial.ChangedValue, patch any) trial.ChangedValue {
 	name := scaler.Kind + " " + scaler.Name + " " + v.Name
 	percent := v.AsPercentage()
-	onlyPercentages := word(c.value, "apiVersion") == "autoscaling/v1" || (c.root != nil && c.root.chart != nil)
+	onlyPercentages := render.Word(c.Value, "apiVersion") == "autoscaling/v1" || (c.Root != nil && c.Root.Chart != nil)
 	if onlyPercentages {
 		c.warnings = append(c.warnings, percentageWarning(scaler, percent))
 		return percent
 	}
 	path := c.pathOf(name, percent.Field, patch)
 	switch last := len(path) - 1; {
-	case path == nil || path.Get(c.value) == nil: // the target is absolute already, or the caller reports it
+	case path == nil || path.Get(c.Value) == nil: // the target is absolute already, or the caller reports it
 	case scaler.Kind == "ScaledObject":
 		trigger := slices.Clip(path[:last-1])
 		c.set(name, trigger.To("metricType"), "AverageValue", nil)

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/test/chart"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -53,7 +54,7 @@ func TestAnAbsoluteTarget(t *testing.T) {
 			root := checkoutOf(t, c.files)
 			want := memory()
 			c.want(&want)
-			where := Where{Root: root, Path: root}
+			where := render.Where{Root: root, Path: root}
 			e, err := Plan(t.Context(), want, where)
 			if err != nil {
 				t.Fatal(err)

@@ -7,11 +7,12 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/test/chart"
 )
 
 // Plan has a planner of its own.
-func Plan(ctx context.Context, want Want, where Where) (Edit, error) {
+func Plan(ctx context.Context, want Want, where render.Where) (Edit, error) {
 	p, err := NewPlanner(where)
 	if err != nil {
 		return Edit{}, err
@@ -32,7 +33,7 @@ func TestAKeyThatOthersFallBackOnGetsNoDraft(t *testing.T) {
 			"templates/web.yaml":    fmt.Sprintf(deployment, "web", ".Values.resources"),
 			"templates/worker.yaml": fmt.Sprintf(deployment, "worker", ".Values.worker.resources"+resources),
 		})
-		p, err := NewPlanner(Where{Root: root, Path: root})
+		p, err := NewPlanner(render.Where{Root: root, Path: root})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -44,7 +45,7 @@ func TestAKeyThatOthersFallBackOnGetsNoDraft(t *testing.T) {
 }
 
 // compareWithDraft fails if a proven draft is not the edit that Plan has found.
-func compareWithDraft(t *testing.T, want Want, where Where, planned Edit) {
+func compareWithDraft(t *testing.T, want Want, where render.Where, planned Edit) {
 	p, err := NewPlanner(where)
 	if err != nil {
 		t.Fatal(err)

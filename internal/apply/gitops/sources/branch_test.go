@@ -1,18 +1,22 @@
 package sources
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/plimsoll/plimsoll/internal/render"
+)
 
 func TestWhichEditsReachMain(t *testing.T) {
 	for _, c := range []struct {
-		Where
+		render.Where
 		want bool
 	}{
-		{Where{Branch: "smaller-web"}, true},
-		{Where{Branch: "main", IsBase: true}, true},
-		{Where{Branch: "staging", IsBase: true}, false},
-		{Where{Branch: "master"}, false},
+		{render.Where{Branch: "smaller-web"}, true},
+		{render.Where{Branch: "main", IsBase: true}, true},
+		{render.Where{Branch: "staging", IsBase: true}, false},
+		{render.Where{Branch: "master"}, false},
 	} {
-		if c.reaches("main") != c.want || c.reaches("v1.2") {
+		if reaches(c.Where, "main") != c.want || reaches(c.Where, "v1.2") {
 			t.Errorf("%+v", c)
 		}
 	}

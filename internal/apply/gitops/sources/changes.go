@@ -1,27 +1,23 @@
 package sources
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/api/resource"
-
-	"github.com/plimsoll/plimsoll/internal/apply/gitops/yamledit"
-	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
-	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/internal/yamledit"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // change is one field of a rendered object.
 type change struct {
 	name       string
-	of         object
+	of         render.Object
 	path       yamledit.Path
 	old, value any
 	// resources is the path of those of a container, if the field is one of them.
@@ -29,12 +25,12 @@ type change struct {
 }
 
 // changed is objects with changes.
-func changed(objects []object, changes []change) []object {
+func changed(objects []render.Object, changes []change) []render.Object {
 	objects = slices.Clone(objects)
 	for _, c := range changes {
 		for i, o := range objects {
-			if o.id == c.of.id {
-				objects[i].value = c.path.With(o.value, plain(c.value))
+			if o.ID == c.of.ID {
+				objects[i].Value = c.path.With(o.Value, plain(c.value))
 			}
 		}
 	}
@@ -49,7 +45,7 @@ func plain(value any) any {
 	case yamledit.Fields:
 		fields := map[string]any{}
 		for pair := range slices.Chunk(value, 2) {
-			fields[text(pair[0])] = plain(pair[1])
+			fields[render.Text(pair[0])] = plain(pair[1])
 		}
 		return fields
 	case []any:
@@ -64,56 +60,38 @@ func plain(value any) any {
 
 func replicas() yamledit.Path { return yamledit.Keys("spec.replicas") }
 
-// podPath leads to the spec of the Pods of a workload.
-func podPath(workload any) yamledit.Path {
-	if word(workload, "kind") == "CronJob" {
-		return yamledit.Keys("spec.jobTemplate.spec.template.spec")
-	}
-	return yamledit.Keys("spec.template.spec")
-}
-
-// containerPath is nil if the workload has no such container.
-func containerPath(workload any, name string) yamledit.Path {
-	for _, list := range []string{"containers", "initContainers"} {
-		if p := podPath(workload).To(list, yamledit.Named(name)); p.Get(workload) != nil {
-			return p
-		}
-	}
-	return nil
-}
-
 // changer collects the changes to one object, each on top of those before.
 type changer struct {
-	object
+	render.Object
 	steps    [][]change
 	warnings []string
 }
 
 func (c *changer) set(name string, p yamledit.Path, value any, resources yamledit.Path) {
-	old := p.Get(c.value)
+	old := p.Get(c.Value)
 	if sameAmount(old, value) {
 		return
 	}
-	next := change{name, c.object, p, old, value, resources}
+	next := change{name, c.Object, p, old, value, resources}
 	if n := len(c.steps) - 1; n >= 0 && resources != nil && slices.Equal(c.steps[n][0].resources, resources) {
 		c.steps[n] = append(c.steps[n], next)
 	} else {
 		c.steps = append(c.steps, []change{next})
 	}
-	c.value = p.With(c.value, value)
+	c.Value = p.With(c.Value, value)
 }
 
 // changes are what the rendered objects lack. The resources of a container are one step. It tells edit what it finds.
-func (s *search) changes(edit *Edit, workload object, rendered []object) ([][]change, error) {
-	c := changer{object: workload}
+func (s *search) changes(edit *Edit, workload render.Object, rendered []render.Object) ([][]change, error) {
+	c := changer{Object: workload}
 	for _, settings := range s.want.Settings {
 		if err := s.changeContainer(&c, settings); err != nil {
 			return nil, err
 		}
-		container := containerOf(workload.value, c.value, settings)
-		if tested := s.want.Images[container.Name]; varies(container.Image) &&
-			glob(placeholder.ReplaceAllString(container.Image, unknown))(tested) {
-			s.warnings = append(s.warnings,
+		container := render.ContainerOf(workload.Value, c.Value, settings)
+		if tested := s.want.Images[container.Name]; render.Varies(container.Image) &&
+			render.Glob(render.Placeholder.ReplaceAllString(container.Image, render.Unknown))(tested) {
+			s.Warnings = append(s.Warnings,
 				fmt.Sprintf("the checkout leaves the image %s open; check that it is still %s", container.Image, tested))
 			container.Image = tested
 		}
@@ -124,20 +102,21 @@ func (s *search) changes(edit *Edit, workload object, rendered []object) ([][]ch
 	}
 	steps := c.steps
 	for _, scaler := range s.want.Autoscalers {
-		found := slices.DeleteFunc(slices.Clone(rendered), func(o object) bool { return !s.is(o, scaler.Kind, scaler.Name) })
+		wanted := render.ID{Kind: scaler.Kind, Namespace: s.want.Namespace, Name: scaler.Name}
+		found := slices.DeleteFunc(slices.Clone(rendered), func(o render.Object) bool { return !o.Is(wanted) })
 		if len(found) != 1 {
 			edit.Unwritten = append(edit.Unwritten, fmt.Sprintf("%s %s must change with the CPU and memory requests, but is rendered %d times here", scaler.Kind, scaler.Name, len(found)))
 			continue
 		}
-		c := changer{object: found[0]}
+		c := changer{Object: found[0]}
 		if err := c.changeAutoscaler(scaler); err != nil {
 			return nil, err
 		}
 		steps = append(steps, c.steps...)
-		s.warnings = lists.AppendNew(s.warnings, c.warnings...)
+		s.Warnings = lists.AppendNew(s.Warnings, c.warnings...)
 	}
 	for _, c := range slices.Concat(steps...) {
-		if old := text(c.old); c.resources != nil && strings.ContainsAny(old, "${<") {
+		if old := render.Text(c.old); c.resources != nil && strings.ContainsAny(old, "${<") {
 			return nil, fmt.Errorf("%s is %s, which another tool fills in; change it there", c.name, old)
 		}
 	}
@@ -146,8 +125,8 @@ func (s *search) changes(edit *Edit, workload object, rendered []object) ([][]ch
 
 func (s *search) changeContainer(c *changer, settings trial.ContainerSettings) error {
 	name := settings.Container
-	container := containerPath(c.value, name)
-	resources, before := container.To("resources"), c.value
+	container := render.ContainerPath(c.Value, name)
+	resources, before := container.To("resources"), c.Value
 	var searched []trial.Resource
 	for _, r := range []trial.Resource{trial.CPU, trial.Memory} {
 		if slices.Contains(s.want.Limits, trial.Limit{Container: name, Resource: r}) {
@@ -165,8 +144,8 @@ func (s *search) changeContainer(c *changer, settings trial.ContainerSettings) e
 		}
 	}
 	for _, r := range searched { // a request of the whole Pod would hide the new one
-		if request := resources.To("requests", string(r)); !sameAmount(request.Get(before), request.Get(c.value)) {
-			c.set("Pod "+r.Name()+" request", podPath(c.value).To("resources", "requests", string(r)), yamledit.Removed{}, nil)
+		if request := resources.To("requests", string(r)); !sameAmount(request.Get(before), request.Get(c.Value)) {
+			c.set("Pod "+r.Name()+" request", render.PodPath(c.Value).To("resources", "requests", string(r)), yamledit.Removed{}, nil)
 		}
 	}
 	for _, advice := range runtimes.AdviceOn(name, s.want.Advice) {
@@ -177,49 +156,10 @@ func (s *search) changeContainer(c *changer, settings trial.ContainerSettings) e
 	return nil
 }
 
-// containerOf is for Edit.Containers. An amount that another tool fills in is taken for the wanted one.
-func containerOf(before, after any, want trial.ContainerSettings) autoscaling.Container {
-	path := containerPath(before, want.Container)
-	was := path.Get(before)
-	read := func(keys string, scale resource.Scale, wanted int64) int64 {
-		q, err := resource.ParseQuantity(cmp.Or(word(was, "resources."+keys), "0"))
-		if err != nil {
-			return wanted
-		}
-		return q.ScaledValue(scale)
-	}
-	c := autoscaling.Container{Name: want.Container, Image: word(was, "image"), Resources: scenarios.Resources{
-		CPURequest:    scenarios.MilliCPU(read("requests.cpu", resource.Milli, int64(want.CPURequest))),
-		CPULimit:      scenarios.MilliCPU(read("limits.cpu", resource.Milli, int64(want.CPULimit))),
-		MemoryRequest: scenarios.Bytes(read("requests.memory", 0, int64(want.MemoryRequest))),
-		MemoryLimit:   scenarios.Bytes(read("limits.memory", 0, int64(want.MemoryLimit))),
-	}}
-	c.Env, c.Command = runtimeOf(path.Get(after))
-	return c
-}
-
-// amount is a "request" or a "limit".
-func amount(s trial.ContainerSettings, bound string, r trial.Resource) string {
-	if r == trial.CPU {
-		return map[string]fmt.Stringer{"request": s.CPURequest, "limit": s.CPULimit}[bound].String()
-	}
-	return map[string]fmt.Stringer{"request": s.MemoryRequest, "limit": s.MemoryLimit}[bound].String()
-}
-
-func texts(all []any) []string { return lists.Map(all, text) }
-
-func runtimeOf(container any) (env map[string]string, command []string) {
-	env = map[string]string{}
-	for _, variable := range list(container, "env") {
-		env[word(variable, "name")] = word(variable, "value")
-	}
-	return env, texts(slices.Concat(list(container, "command"), list(container, "args")))
-}
-
 // follow changes the variables and arguments that one piece of advice is about.
 func (c *changer) follow(container yamledit.Path, advice trial.RuntimeAdvice) error {
 	all, name := []trial.RuntimeAdvice{advice}, advice.Container+" "+advice.Setting
-	env, command := runtimeOf(container.Get(c.value))
+	env, command := render.RuntimeOf(container.Get(c.Value))
 	next, _ := runtimes.Follow(all, env, nil)
 	steps := len(c.steps)
 	for _, variable := range slices.Sorted(maps.Keys(next)) {
@@ -227,13 +167,13 @@ func (c *changer) follow(container yamledit.Path, advice trial.RuntimeAdvice) er
 		if next[variable] == env[variable] {
 			continue
 		}
-		if p.To("valueFrom").Get(c.value) != nil {
+		if p.To("valueFrom").Get(c.Value) != nil {
 			return fmt.Errorf("%s must become %s, but has valueFrom; change it there", name, advice.Suggest)
 		}
 		c.set(advice.Container+" "+variable, p.To("value"), next[variable], nil)
 	}
 	for _, key := range []string{"command", "args"} {
-		was := texts(list(container.Get(c.value), key))
+		was := render.Texts(render.List(container.Get(c.Value), key))
 		_, is := runtimes.Follow(all, env, was)
 		for i := 0; i < len(was); i++ {
 			if len(was) > len(is) && (i == len(is) || was[i] != is[i]) {
@@ -264,15 +204,15 @@ func (c *changer) changeAutoscaler(scaler trial.AutoscalerChange) error {
 		if err != nil || len(to) == 0 {
 			return fmt.Errorf("the report has no valid value for %s", name)
 		}
-		if strings.HasPrefix(v.Field, "spec.behavior.") && word(c.value, "apiVersion") == "autoscaling/v1" {
+		if strings.HasPrefix(v.Field, "spec.behavior.") && render.Word(c.Value, "apiVersion") == "autoscaling/v1" {
 			return fmt.Errorf("%s must become %s, but autoscaling/v1 has no behavior; write it as autoscaling/v2", name, v.To)
 		}
 		p, value := c.pathOf(name, v.Field, patch[0]), to[0]
 		if p == nil {
 			return fmt.Errorf("%s must become %s, but the checkout has no such metric; tune what the checkout deploys", name, v.To)
 		}
-		if _, isText := p.Get(c.value).(string); isText || strings.HasPrefix(v.Field, "spec.triggers") {
-			value = text(value)
+		if _, isText := p.Get(c.Value).(string); isText || strings.HasPrefix(v.Field, "spec.triggers") {
+			value = render.Text(value)
 		}
 		c.set(name, p, value, nil)
 	}
@@ -287,22 +227,22 @@ func (c *changer) pathOf(name, field string, patch any) yamledit.Path {
 		return yamledit.Keys(field)
 	}
 	entry, rest, _ := strings.Cut(rest, "].")
-	p, below, entries := yamledit.Keys(before), yamledit.Keys(rest), list(c.value, before)
+	p, below, entries := yamledit.Keys(before), yamledit.Keys(rest), render.List(c.Value, before)
 	n, err := strconv.Atoi(entry)
 	if err != nil {
-		at := slices.IndexFunc(entries, func(e any) bool { return word(e, "containerName") == entry })
+		at := slices.IndexFunc(entries, func(e any) bool { return render.Word(e, "containerName") == entry })
 		if at < 0 {
 			at = len(entries)
-			added := slices.IndexFunc(list(patch, before), func(e any) bool { return word(e, "containerName") == entry })
+			added := slices.IndexFunc(render.List(patch, before), func(e any) bool { return render.Word(e, "containerName") == entry })
 			if added < 0 {
 				return nil
 			}
-			c.set(name, p.To(yamledit.Append{}), list(patch, before)[added], nil)
+			c.set(name, p.To(yamledit.Append{}), render.List(patch, before)[added], nil)
 		}
 		return p.To(at).To(below...)
 	}
 	tested := p.To(n).Get(patch)
-	if word(c.value, "apiVersion") == "autoscaling/v1" && word(tested, "resource.name") == "cpu" {
+	if render.Word(c.Value, "apiVersion") == "autoscaling/v1" && render.Word(tested, "resource.name") == "cpu" {
 		return yamledit.Keys("spec.targetCPUUtilizationPercentage")
 	}
 	if len(entries) == 0 && tested != nil { // the cluster filled in its default
@@ -311,9 +251,17 @@ func (c *changer) pathOf(name, field string, patch any) yamledit.Path {
 	}
 	for i, e := range entries {
 		if below.Get(e) != nil && !slices.ContainsFunc([]string{"type", "resource.name", "containerResource.name", "containerResource.container", "metadata.containerName"},
-			func(key string) bool { return word(e, key) != word(tested, key) }) {
+			func(key string) bool { return render.Word(e, key) != render.Word(tested, key) }) {
 			return p.To(i).To(below...)
 		}
 	}
 	return nil
+}
+
+// amount is a "request" or a "limit".
+func amount(s trial.ContainerSettings, bound string, r trial.Resource) string {
+	if r == trial.CPU {
+		return map[string]fmt.Stringer{"request": s.CPURequest, "limit": s.CPULimit}[bound].String()
+	}
+	return map[string]fmt.Stringer{"request": s.MemoryRequest, "limit": s.MemoryLimit}[bound].String()
 }

@@ -6,12 +6,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/plimsoll/plimsoll/internal/apply/gitops/yamledit"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/plimsoll/plimsoll/internal/render"
+	"github.com/plimsoll/plimsoll/internal/yamledit"
 )
 
 // difference is a field in which two renderings differ. It has no path if only one of them has the object.
 type difference struct {
-	of       object
+	of       render.Object
 	path     yamledit.Path
 	from, to any
 }
@@ -23,38 +26,38 @@ func (d difference) String() string {
 // key is the same for objects with random names.
 func (d difference) key() string {
 	if d.path == nil {
-		return d.of.kind
+		return d.of.Kind
 	}
 	return d.String()
 }
 
 // withValues shows only the words that differ, and nothing of a Secret.
 func (d difference) withValues() string {
-	if d.path == nil || d.of.kind == "Secret" {
+	if d.path == nil || d.of.Kind == "Secret" {
 		return d.String()
 	}
-	from, to := yamledit.Difference(text(d.from), text(d.to))
+	from, to := yamledit.Difference(render.Text(d.from), render.Text(d.to))
 	return fmt.Sprintf("%s: %.80s → %.80s", d, cmp.Or(from, "none"), cmp.Or(to, "none"))
 }
 
 // differing compares two renderings. Null is like a missing key.
-func differing(a, b []object) (all []difference) {
-	rest := map[id][]object{}
+func differing(a, b []render.Object) (all []difference) {
+	rest := map[render.ID][]render.Object{}
 	for _, o := range b {
-		rest[o.id] = append(rest[o.id], o)
+		rest[o.ID] = append(rest[o.ID], o)
 	}
 	for _, o := range a {
-		if len(rest[o.id]) == 0 {
+		if len(rest[o.ID]) == 0 {
 			all = append(all, difference{of: o})
 			continue
 		}
-		compare(o.value, rest[o.id][0].value, nil, func(p yamledit.Path, from, to any) {
+		compare(o.Value, rest[o.ID][0].Value, nil, func(p yamledit.Path, from, to any) {
 			all = append(all, difference{o, slices.Clone(p), from, to})
 		})
-		rest[o.id] = rest[o.id][1:]
+		rest[o.ID] = rest[o.ID][1:]
 	}
 	for _, o := range b {
-		if len(rest[o.id]) > 0 {
+		if len(rest[o.ID]) > 0 {
 			all = append(all, difference{of: o})
 		}
 	}
@@ -70,23 +73,23 @@ func compare(a, b any, p yamledit.Path, differs func(p yamledit.Path, from, to a
 	written, isText := b.(string)
 	switch {
 	case isText && (isMap || isList): // a change inside of a string has replaced the string by what it holds
-		if inner := (yamledit.Path{yamledit.Inside{}}).Get(b); mapOf(inner) != nil || isList && text(inner) != strings.TrimSpace(written) {
+		if inner := (yamledit.Path{yamledit.Inside{}}).Get(b); render.MapOf(inner) != nil || isList && render.Text(inner) != strings.TrimSpace(written) {
 			compare(a, inner, append(p, yamledit.Inside{}), differs)
 		} else {
 			differs(p, a, b)
 		}
 	case isMap && alsoMap, amounts && (isMap && b == nil || alsoMap && a == nil): // "limits: {}" sets nothing
-		for _, key := range keysOf(x, y) {
+		for _, key := range render.KeysOf(x, y) {
 			compare(x[key], y[key], append(p, key), differs)
 		}
 	case isList && alsoList && len(v) == len(w):
-		if p[len(p)-1] == "env" && !strings.Contains(text(a), "$(") { // only a reference makes the order matter
-			byName := func(a, b any) int { return strings.Compare(word(a, "name"), word(b, "name")) }
+		if p[len(p)-1] == "env" && !strings.Contains(render.Text(a), "$(") { // only a reference makes the order matter
+			byName := func(a, b any) int { return strings.Compare(render.Word(a, "name"), render.Word(b, "name")) }
 			v, w = slices.SortedStableFunc(slices.Values(v), byName), slices.SortedStableFunc(slices.Values(w), byName)
 		}
 		for i := range v {
 			var step any = i
-			if name, ok := mapOf(v[i])["name"].(string); ok {
+			if name, ok := render.MapOf(v[i])["name"].(string); ok {
 				step = yamledit.Named(name)
 			}
 			compare(v[i], w[i], append(p, step), differs)
@@ -94,4 +97,11 @@ func compare(a, b any, p yamledit.Path, differs func(p yamledit.Path, from, to a
 	case isMap || alsoMap || isList || alsoList, a != b && (!amounts || !sameAmount(a, b)):
 		differs(p, a, b)
 	}
+}
+
+// sameAmount is true of 1 and "1000m".
+func sameAmount(a, b any) bool {
+	x, err := resource.ParseQuantity(render.Text(a))
+	y, other := resource.ParseQuantity(render.Text(b))
+	return render.Text(a) == render.Text(b) || err == nil && other == nil && x.Cmp(y) == 0
 }

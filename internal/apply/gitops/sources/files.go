@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/pmezard/go-difflib/difflib"
+
+	"github.com/plimsoll/plimsoll/internal/render"
 )
 
 // File is one that an Edit changes. Path begins at the root of the checkout, and has slashes.
@@ -49,7 +51,7 @@ func (e Edit) Write(root string) (err error) {
 		if err != nil {
 			return err
 		}
-		if now, err := edits(nil).read(path); err != nil || !bytes.Equal(now, f.Before) {
+		if now, err := render.Edits(nil).Read(path); err != nil || !bytes.Equal(now, f.Before) {
 			return errors.Join(err, fmt.Errorf("%s was changed meanwhile; run the command again", path))
 		}
 		next, err := os.CreateTemp(filepath.Dir(path), ".plimsoll-*")

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/chart"
 	"github.com/plimsoll/plimsoll/trial"
@@ -27,7 +28,7 @@ func TestJobsAndCronJobs(t *testing.T) {
 				root := checkoutOf(t, checkout)
 				want := Want{Kind: kind, Namespace: "shop", Name: "web", Limits: []trial.Limit{{Container: "app", Resource: trial.Memory}},
 					Settings: trial.Settings{{Container: "app", Resources: scenarios.Resources{MemoryLimit: 96 * scenarios.MiB}}}}
-				e, err := Plan(t.Context(), want, Where{Root: root, Path: root})
+				e, err := Plan(t.Context(), want, render.Where{Root: root, Path: root})
 				if err != nil || len(e.Files) == 0 || !strings.HasPrefix(e.Files[0].Path, edited) || !strings.Contains(e.Diff(), "96Mi") {
 					t.Errorf("%v\n%s", err, e.Diff())
 				}

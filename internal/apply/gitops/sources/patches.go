@@ -5,7 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/plimsoll/plimsoll/internal/apply/gitops/yamledit"
+	"github.com/plimsoll/plimsoll/internal/render"
+	"github.com/plimsoll/plimsoll/internal/yamledit"
 )
 
 // mergePatch is the part of a strategic merge that sets a field; nil if it has none, as for an entry of a list without names.
@@ -56,7 +57,7 @@ func pointer(p yamledit.Path) string {
 func operationOn(operations []any, p yamledit.Path) (index, steps int) {
 	for i, operation := range slices.Backward(operations) {
 		for n := len(p); n > 0; n-- {
-			if at := word(operation, "path"); at == pointer(p[:n]) && !strings.HasSuffix(at, "/-") && get(operation, "value") != nil {
+			if at := render.Word(operation, "path"); at == pointer(p[:n]) && !strings.HasSuffix(at, "/-") && render.Get(operation, "value") != nil {
 				return i, n
 			}
 		}
@@ -67,7 +68,7 @@ func operationOn(operations []any, p yamledit.Path) (index, steps int) {
 // operationFor is the operation of a JSON patch that gives v a value at p.
 func operationFor(p yamledit.Path, v, value any) yamledit.Fields {
 	if at := slices.Index(p, any(yamledit.Inside{})); at >= 0 { // it can only replace the whole string
-		whole, _ := yamledit.Set([]byte(text(p[:at].Get(v))), 0, p[at+1:], value) // the proof finds a failure
+		whole, _ := yamledit.Set([]byte(render.Text(p[:at].Get(v))), 0, p[at+1:], value) // the proof finds a failure
 		p, value = p[:at], string(whole)
 	}
 	at, steps := p.Follow(v)

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"github.com/plimsoll/plimsoll/internal/render"
 )
 
 // proof is what the comparison of all roots has found.
@@ -15,10 +17,10 @@ type proof struct {
 }
 
 // proveStep fails unless the edits from e to next make the changes in their root, and leave the other roots alone.
-func (s *search) proveStep(e, next edits, changes []change) (derived []difference, err error) {
-	r := changes[0].of.root
-	before, err := s.now(r, e)
-	after, gone := s.now(r, next)
+func (s *search) proveStep(e, next render.Edits, changes []change) (derived []difference, err error) {
+	r := changes[0].of.Root
+	before, err := s.Now(r, e)
+	after, gone := s.Now(r, next)
 	if err = cmp.Or(err, gone); err != nil {
 		return nil, err
 	}
@@ -36,18 +38,18 @@ func (s *search) proveStep(e, next edits, changes []change) (derived []differenc
 }
 
 // prove compares the checkout with all edits, and tells edit what it finds.
-func (s *search) prove(edit *Edit, e edits) error {
+func (s *search) prove(edit *Edit, e render.Edits) error {
 	p, err := s.proveOthers(e)
 	if err != nil {
 		return err
 	}
 	edit.Roots, edit.Unfollowed = p.compared, p.unfollowed
-	for _, r := range s.roots {
+	for _, r := range s.Roots {
 		changes := s.changesIn(r)
 		if len(changes) == 0 {
 			continue
 		}
-		after, err := s.now(r, e)
+		after, err := s.Now(r, e)
 		if err != nil {
 			return err
 		}
@@ -58,7 +60,7 @@ func (s *search) prove(edit *Edit, e edits) error {
 		}
 		for _, d := range derived {
 			if s.inInitContainer(d) {
-				edit.Shared = append(edit.Shared, fmt.Sprintf("%v %s %s", d.path[4], d.path[6:], cmp.Or(text(d.to), "none")))
+				edit.Shared = append(edit.Shared, fmt.Sprintf("%v %s %s", d.path[4], d.path[6:], cmp.Or(render.Text(d.to), "none")))
 			} else {
 				edit.Derived = append(edit.Derived, d.withValues())
 			}
@@ -67,127 +69,120 @@ func (s *search) prove(edit *Edit, e edits) error {
 	return nil
 }
 
-func (s *search) changesIn(r *root) []change {
-	return slices.DeleteFunc(slices.Clone(s.intended), func(c change) bool { return c.of.root.address != r.address })
+func (s *search) changesIn(r *render.Root) []change {
+	return slices.DeleteFunc(slices.Clone(s.intended), func(c change) bool { return c.of.Root.Address != r.Address })
 }
 
 // proveOthers walks all trees with the edits. Each root without intended changes must render as it did.
-func (s *search) proveOthers(e edits) (p proof, err error) {
-	now := map[string]*root{}
-	for _, top := range s.roots {
-		if top.parent == nil {
-			for _, r := range s.tree(top, e) {
-				now[r.address] = r
+func (s *search) proveOthers(e render.Edits) (p proof, err error) {
+	now := map[string]*render.Root{}
+	for _, top := range s.Roots {
+		if top.Parent == nil {
+			for _, r := range s.Tree(top, e) {
+				now[r.Address] = r
 			}
 		}
 	}
-	if len(now) > len(s.roots) {
+	if len(now) > len(s.Roots) {
 		return p, errors.New("with the edit, two declarations of the same object of Flux or Argo CD would differ; remove one of them")
 	}
-	for _, r := range s.roots {
-		after := now[r.address]
+	for _, r := range s.Roots {
+		after := now[r.Address]
 		if after == nil {
-			return p, fmt.Errorf("with the edit, %s is no longer deployed", s.describe(r))
+			return p, fmt.Errorf("with the edit, %s is no longer deployed", s.Describe(r))
 		}
-		files := s.edited(r.reads, e)
-		if r.opaque() && !errors.Is(r.problem, errHelmfile) { // it may deploy a carrier of the workload a second time
-			files = append(files, s.edited(r.reads, s.declaring())...)
+		files := s.Edited(r.Reads, e)
+		// it may deploy a carrier of the workload a second time
+		if r.Opaque() && !errors.Is(r.Problem, render.ErrHelmfile) {
+			files = append(files, s.Edited(r.Reads, s.declaring())...)
 		}
-		if r.only != "" || len(files) == 0 && (after == r || s.inputs(r, nil) == s.inputs(after, e)) {
+		if r.Only != "" || len(files) == 0 && (after == r || s.Inputs(r, nil) == s.Inputs(after, e)) {
 			continue
 		}
 		what := "the edited values"
 		if len(files) > 0 {
-			what = s.name(files[0])
+			what = s.Name(files[0])
 		}
-		_, doubt := s.render(r, nil)
+		_, doubt := s.Render(r, nil)
 		if doubt == nil {
 			p.compared++
-			if err := s.unchanged(r, after, e); err != nil && r.guessed() && r != s.workload.root.top() {
+			if err := s.unchanged(r, after, e); err != nil && r.Guessed() && r != s.workload.Root.Top() {
 				doubt = errors.New("its rendering changes too, and nothing tells whether it is installed")
 			} else if err != nil {
-				return p, fmt.Errorf("%s reads %s too; give the workload a file of its own there: %w", s.describe(r), what, err)
+				return p, fmt.Errorf("%s reads %s too; give the workload a file of its own there: %w", s.Describe(r), what, err)
 			}
 		}
-		if doubt = cmp.Or(doubt, r.doubted()); doubt != nil {
-			p.unfollowed = append(p.unfollowed, fmt.Errorf("%s may read %s, and can't be followed: %w", s.describe(r), what, doubt))
+		if doubt = cmp.Or(doubt, r.Doubted()); doubt != nil {
+			p.unfollowed = append(p.unfollowed, fmt.Errorf("%s may read %s, and can't be followed: %w", s.Describe(r), what, doubt))
 		}
 	}
 	return p, s.ctx.Err()
 }
 
 // declaring has the files of the carriers above the workload as its keys.
-func (s *search) declaring() edits {
-	files := edits{}
-	for r := s.workload.root; r.parent != nil; r = r.parent {
-		for _, o := range s.heldBy(r.parent, func(o object) bool { return o.kind == r.carrier.kind && mayBecome(o.name, r.carrier.name) }) {
-			files[o.at.file] = nil
+func (s *search) declaring() render.Edits {
+	files := render.Edits{}
+	for r := s.workload.Root; r.Parent != nil; r = r.Parent {
+		for _, o := range s.HeldBy(r.Parent, func(o render.Object) bool {
+			return o.Kind == r.Carrier.Kind && render.MayBecome(o.Name, r.Carrier.Name)
+		}) {
+			files[o.At.File] = nil
 		}
 	}
 	return files
 }
 
-// doubted is why r may deploy more or less than it renders.
-func (r *root) doubted() error {
-	for _, above := range r.chain() {
-		if above.failure != nil || above.doubt != nil && (above == r || above.isSet()) {
-			return cmp.Or(above.failure, above.doubt)
-		}
-	}
-	return nil
-}
-
-func (s *search) unchanged(before, after *root, e edits) error {
+func (s *search) unchanged(before, after *render.Root, e render.Edits) error {
 	if len(s.changesIn(before)) > 0 {
 		return nil
 	}
 	found, err := s.differences(before, after, nil, e, nil)
 	if found = slices.DeleteFunc(found, s.passesOn(before, e)); len(found) > 0 {
-		return fmt.Errorf("these fields would change:%s", lines(found))
+		return fmt.Errorf("these fields would change:%s", render.Lines(found))
 	}
 	return err
 }
 
 // passesOn tells the differences in r that only carry the edit to the workload: those of the carriers above it, and of their
 // ConfigMaps. Any other root that uses these objects is compared itself.
-func (s *search) passesOn(r *root, e edits) func(difference) bool {
-	var objects []object
+func (s *search) passesOn(r *render.Root, e render.Edits) func(difference) bool {
+	var objects []render.Object
 	for _, c := range s.intended {
-		after, _ := s.now(c.of.root, e) // its absence is an error elsewhere
-		for _, above := range append(c.of.root.chain(), after.chain()...) {
-			if objects = append(objects, above.carrier); above.overlay != nil {
-				objects = append(objects, above.overlay.holders...)
-			} else if above.chart != nil {
-				for _, l := range above.chart.layers {
-					objects = append(objects, l.holder)
+		after, _ := s.Now(c.of.Root, e) // its absence is an error elsewhere
+		for _, above := range append(c.of.Root.Chain(), after.Chain()...) {
+			if objects = append(objects, above.Carrier); above.Overlay != nil {
+				objects = append(objects, above.Overlay.Holders...)
+			} else if above.Chart != nil {
+				for _, l := range above.Chart.Layers {
+					objects = append(objects, l.Holder)
 				}
 			}
 		}
 	}
 	return func(d difference) bool {
-		return slices.ContainsFunc(objects, func(o object) bool {
-			return o.root != nil && o.root.top().address == r.top().address && o.id == d.of.id
+		return slices.ContainsFunc(objects, func(o render.Object) bool {
+			return o.Root != nil && o.Root.Top().Address == r.Top().Address && o.ID == d.of.ID
 		})
 	}
 }
 
 // differences are those between two renderings of a root, apart from the changes and from what a chart fills at random.
-func (s *search) differences(r, after *root, e, next edits, changes []change) ([]difference, error) {
-	was, err := s.render(r, e)
-	is, broken := s.render(after, next)
+func (s *search) differences(r, after *render.Root, e, next render.Edits, changes []change) ([]difference, error) {
+	was, err := s.Render(r, e)
+	is, broken := s.Render(after, next)
 	if err = cmp.Or(err, broken); err != nil {
 		return nil, err
 	}
 	random := func(d difference) bool { return s.random[d.key()] && !slices.ContainsFunc(changes, d.misses) }
 	found := slices.DeleteFunc(differing(changed(was, changes), is), random)
-	onlyCarriers := !slices.ContainsFunc(found, func(d difference) bool { return !isCarrier(d.of) })
+	onlyCarriers := !slices.ContainsFunc(found, func(d difference) bool { return !render.IsCarrier(d.of) })
 	if onlyCarriers || slices.ContainsFunc(found, func(d difference) bool { return slices.ContainsFunc(changes, d.misses) }) {
 		return found, nil
 	}
-	for _, chart := range s.chartsOf(r) { // charts make passwords, certificates and dates
-		once, _ := s.render(chart, e)
-		if again := s.renderAnew(chart, e); again.err == nil {
-			for _, d := range differing(once, again.objects) {
+	for _, chart := range s.ChartsOf(r) { // charts make passwords, certificates and dates
+		once, _ := s.Render(chart, e)
+		if again := s.RenderAnew(chart, e); again.Err == nil {
+			for _, d := range differing(once, again.Objects) {
 				s.random[d.key()] = true
 			}
 		}
@@ -197,38 +192,38 @@ func (s *search) differences(r, after *root, e, next edits, changes []change) ([
 
 // misses is true if d lies on the path of a change, which so has not arrived.
 func (d difference) misses(c change) bool {
-	if d.of.id != c.of.id {
+	if d.of.ID != c.of.ID {
 		return false
 	}
-	a, b := indexedPath(d.path, d.of.value), indexedPath(c.path, d.of.value)
+	a, b := indexedPath(d.path, d.of.Value), indexedPath(c.path, d.of.Value)
 	n := min(len(a), len(b))
 	return slices.Equal(a[:n], b[:n])
 }
 
 // onlyDerived fails unless a chart derives all differences from the changes, and none is in another workload or carrier.
-func (s *search) onlyDerived(r *root, found []difference, changes []change) error {
+func (s *search) onlyDerived(r *render.Root, found []difference, changes []change) error {
 	var missed, others []difference
 	for _, d := range found {
-		hasPods := get(d.of.value, "spec.template.spec") != nil && d.of.kind != "Job"
-		switch own := slices.ContainsFunc(changes, func(c change) bool { return c.of.id == d.of.id }) || d.of.id == s.workload.id; {
+		hasPods := render.Get(d.of.Value, "spec.template.spec") != nil && d.of.Kind != "Job"
+		switch own := slices.ContainsFunc(changes, func(c change) bool { return c.of.ID == d.of.ID }) || d.of.ID == s.workload.ID; {
 		case slices.ContainsFunc(changes, d.misses):
 			missed = append(missed, d)
-		case r.chart == nil, isCarrier(d.of), hasPods && !own:
+		case r.Chart == nil, render.IsCarrier(d.of), hasPods && !own:
 			others = append(others, d)
 		}
 	}
 	switch {
 	case others != nil:
-		return fmt.Errorf("the edit would change these fields too; give the workload values of its own:%s", lines(others))
+		return fmt.Errorf("the edit would change these fields too; give the workload values of its own:%s", render.Lines(others))
 	case missed != nil:
-		return fmt.Errorf("the edit does not reach these fields, because something else sets them; change them there:%s", lines(missed))
+		return fmt.Errorf("the edit does not reach these fields, because something else sets them; change them there:%s", render.Lines(missed))
 	}
 	return nil
 }
 
 // inInitContainer is true of the resources of a container that ends before the workload starts.
 func (s *search) inInitContainer(d difference) bool {
-	p, n := d.path, len(podPath(d.of.value))
-	return d.of.id == s.workload.id && len(p) > n+2 && p[n] == "initContainers" && p[n+2] == "resources" &&
-		get(p[:n+2].Get(d.of.value), "restartPolicy") == nil
+	p, n := d.path, len(render.PodPath(d.of.Value))
+	return d.of.ID == s.workload.ID && len(p) > n+2 && p[n] == "initContainers" && p[n+2] == "resources" &&
+		render.Get(p[:n+2].Get(d.of.Value), "restartPolicy") == nil
 }

@@ -16,7 +16,8 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 	"sigs.k8s.io/yaml"
 
-	"github.com/plimsoll/plimsoll/internal/apply/gitops/yamledit"
+	"github.com/plimsoll/plimsoll/internal/render"
+	"github.com/plimsoll/plimsoll/internal/yamledit"
 	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
@@ -68,22 +69,23 @@ func deployedIn(t *testing.T, folder string, clusters int) map[string]string {
 	for i := range clusters {
 		_, o := read(filepath.Join(folder, fmt.Sprintf("clusters/c%d.yaml", i)))
 		at := map[any]string{"Kustomization": "spec", "Application": "spec.source", "ApplicationSet": "spec.template.spec.source"}[o["kind"]]
-		file := filepath.Join(folder, word(o, at+".path"), "kustomization.yaml")
+		file := filepath.Join(folder, render.Word(o, at+".path"), "kustomization.yaml")
 		original, k := []byte(nil), map[string]any{"resources": []any{"app"}}
-		if exists(file) {
+		if render.Exists(file) {
 			original, k = read(file)
 		}
 		for _, key := range []string{"patches", "components"} {
-			k[key] = slices.Concat(list(k, key), list(o, at+"."+key), list(o, at+".kustomize."+key))
+			k[key] = slices.Concat(render.List(k, key), render.List(o, at+"."+key),
+				render.List(o, at+".kustomize."+key))
 		}
-		must(os.WriteFile(file, []byte(asJSON(k)), 0o600))
+		must(os.WriteFile(file, []byte(render.AsJSON(k)), 0o600))
 		options := krusty.MakeDefaultOptions()
 		options.LoadRestrictions = types.LoadRestrictionsNone
 		built, err := krusty.MakeKustomizer(options).Run(filesys.MakeFsOnDisk(), filepath.Dir(file))
 		if must(cmp.Or(err, os.Remove(file))); original != nil {
 			must(os.WriteFile(file, original, 0o600))
 		}
-		for n := range max(1, len(list(first(list(o, "spec.generators")), "list.elements"))) {
+		for n := range max(1, len(render.List(render.First(render.List(o, "spec.generators")), "list.elements"))) {
 			for _, r := range built.Resources() {
 				all[fmt.Sprintf("%d.%d %s", i, n, r.GetName())] = r.MustYaml()
 			}
@@ -104,13 +106,13 @@ func editTrees(t *testing.T, trees int) {
 		dice := rand.New(rand.NewPCG(uint64(seed), 0))
 		all, clusters := randomTree(dice)
 		folder, want := checkoutOf(t, all), memory()
-		where := Where{Root: folder, Path: folder}
+		where := render.Where{Root: folder, Path: folder}
 		switch documents, _ := yamledit.Read([]byte(all["clusters/c0.yaml"])); dice.IntN(3) {
 		case 0:
 			where.Path = filepath.Join(folder, "clusters/c0.yaml")
 		case 1:
 			o := documents[0]
-			by(strings.TrimSuffix(word(o, "kind"), "Set"), cmp.Or(word(o, "spec.template.metadata.name"), word(o, "metadata.name")))(&want)
+			by(strings.TrimSuffix(render.Word(o, "kind"), "Set"), cmp.Or(render.Word(o, "spec.template.metadata.name"), render.Word(o, "metadata.name")))(&want)
 		}
 		e, err := Plan(t.Context(), want, where)
 		if err != nil || len(e.Unfollowed)+len(e.Derived) > 0 {

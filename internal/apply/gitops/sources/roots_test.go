@@ -9,6 +9,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/test/chart"
 	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
@@ -226,7 +227,7 @@ func TestLimits(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			_, err := Plan(t.Context(), memory(), Where{Root: folder, Path: folder})
+			_, err := Plan(t.Context(), memory(), render.Where{Root: folder, Path: folder})
 			if fault.KindOf(err) != fault.Input || !strings.Contains(err.Error(), "the limit of") {
 				t.Errorf("%d levels: %v", levels, err)
 			}
@@ -247,7 +248,7 @@ func FuzzCarriers(f *testing.F) {
 			return
 		}
 		folder := checkoutOf(t, with(apps, "a.yaml", carrier))
-		if e, err := Plan(t.Context(), memory(), Where{Root: folder, Path: folder}); err == nil && len(e.Files) > 0 && e.Roots == 0 {
+		if e, err := Plan(t.Context(), memory(), render.Where{Root: folder, Path: folder}); err == nil && len(e.Files) > 0 && e.Roots == 0 {
 			t.Errorf("an edit without a proof:\n%s", e.Diff())
 		}
 	})

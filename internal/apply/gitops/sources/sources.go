@@ -1,95 +1,33 @@
-// Package sources finds where a checkout sets the resources of a workload, edits them there, and proves the edit by rendering.
-// Start with Plan: roots.go finds all that the checkout deploys, find.go chooses the root of the workload, changes.go says what must
-// change in the rendered objects, write.go tries ways to write that, and proof.go accepts a way.
+// Package sources edits the resources of a workload where a checkout sets them, and proves the edit by rendering.
+// Start with Plan: package render finds the root of the workload, changes.go says what must change in the rendered
+// objects, write.go tries ways to write that, and proof.go accepts a way.
 // The short way is draft.go, which takes the likeliest way, and batch.go, which proves many drafts at once.
 package sources
 
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/plimsoll/plimsoll/internal/apply/gitops/yamledit"
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
-	"github.com/plimsoll/plimsoll/internal/fault"
-	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/render"
+	"github.com/plimsoll/plimsoll/internal/yamledit"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // Want is a workload and what it shall get.
 type Want struct {
-	Kind, Namespace, Name string
-	// AnyObject makes Render return the places without a workload too.
-	AnyObject bool
-	// HasNamesakes: other namespaces have a workload of this kind and name, so its manifest has to name its own.
-	HasNamesakes bool
-	// Settings are written for the Limits that were searched; 0 removes a value.
-	Settings    trial.Settings
+	render.Workload
+	// Limits are those that were searched. The workload's Settings are written for them; 0 removes a value.
 	Limits      []trial.Limit
 	Advice      []trial.RuntimeAdvice
 	Autoscalers []trial.AutoscalerChange
 	// Replicas are those that Settings were tested with; 0: they stay.
 	Replicas int
-	// Images by container are those that were tested; may be nil.
-	Images map[string]string
-	// Before, DeployedBy and the kubeconfig's Context are those of the tested object, and help to find its root. All are optional.
-	Before     trial.Settings
-	DeployedBy *trial.Deployer
-	Context    string
-}
-
-func (w Want) String() string { return w.Kind + " " + w.Name }
-
-func (w Want) id() id { return id{w.Kind, w.Namespace, w.Name} }
-
-// Where is the part of a checkout in which the workload is looked for.
-type Where struct {
-	// Root is the checkout, all of which the proof covers. Path is a folder or a file in it. Both are absolute, without links.
-	Root, Path string
-	// Chart is a folder that stands for the chart of the release; Values are its files, weakest first; Release is its name. All are optional.
-	Chart   string
-	Values  []string
-	Release string
-	// Unseen are those of Values that Git does not see, such as a file of passwords. They are read, and never edited.
-	Unseen []string
-	// Set, KubeVersion and APIVersions are what Helm is told beside the files, as in trial.Release. All are optional.
-	Set         []trial.HelmValue
-	KubeVersion string
-	APIVersions []string
-	// Remotes are the addresses of the repository, and Branch gets the edit. Both are optional.
-	Remotes []string
-	Branch  string
-	// IsBase: a pull request goes into Branch, so the edit ends there.
-	IsBase bool
-}
-
-// Resolved returns w with absolute paths that have no links, and with its Root.
-func (w Where) Resolved() (Where, error) {
-	var missing []error
-	resolve := func(flag, path string) string {
-		if path == "" {
-			return ""
-		}
-		absolute, err := filepath.Abs(path)
-		if err == nil {
-			absolute, err = filepath.EvalSymlinks(absolute)
-		}
-		if err != nil {
-			missing = append(missing, fmt.Errorf("%s: %w", flag, err))
-		}
-		return absolute
-	}
-	w.Path = resolve("--to", w.Path)
-	w.Chart = resolve("--chart", w.Chart)
-	w.Values = lists.Map(w.Values, func(path string) string { return resolve("--values", path) })
-	w.Root = RootOf(w.Path)
-	return w, errors.Join(missing...)
 }
 
 // Edit is a proven change that is not yet written.
@@ -122,59 +60,35 @@ type Value struct{ Name, From, To string }
 
 // search is one call of Plan or Draft.
 type search struct {
-	*Planner
-	*checkout
-	ctx  context.Context
-	want Want
-	// isDraft: nothing is rendered with edits. drafted are then those of the batch, with its own.
-	isDraft bool
-	drafted edits
-	// isForTest is true for Render, whose errors need advice that check and tune can follow.
-	isForTest bool
-
-	// roots are all of the checkout, each before those below it.
-	roots []*root
-	// providers are the roots in which lookUp searches, and holders those for each object. lookedUp are the files that it has used.
-	// missed is true once it has needed the providers.
-	providers []*root
-	holders   map[id][]*root
-	lookedUp  map[string]bool
-	missed    bool
-
+	render.Search
+	ctx   context.Context
+	want  Want
+	batch *batch
+	// drafted are the edits of the batch, with those of this draft.
+	drafted render.Edits
 	// random are the fields that differ without an edit.
 	random map[string]bool
-	// givenChart is the name of Where.Chart, and standsFor another name that it replaces.
-	givenChart, standsFor string
-	facts                 map[string]*chartFacts
 
-	workload object
+	workload render.Object
 	intended []change
 	// lenient accepts readers that can't be followed; blocked is true once such a reader has stopped a way.
 	lenient, blocked bool
-	warnings         []string
 }
 
 func (s *search) run() (_ Edit, err error) {
-	where := s.where
-	if where.Chart != "" {
-		documents, err := edits(nil).documents(filepath.Join(where.Chart, "Chart.yaml"))
-		if s.givenChart = word(first(documents), "name"); err != nil {
-			return Edit{}, fault.BadInput(fmt.Errorf("--chart needs the folder of a chart: %w", err))
-		}
-	}
-	s.findRoots()
-	if s.workload, err = s.find(); err != nil {
+	where := s.Where
+	if s.workload, err = s.Find(); err != nil {
 		return Edit{}, err
 	}
-	if s.isDraft && s.isDrafted() {
+	if s.IsDraft && s.isDrafted() {
 		return Edit{}, ErrNoDraft
 	}
-	s.standIn(s.workload.root)
-	edit := Edit{Place: s.describe(s.workload.root)}
+	s.StandIn(s.workload.Root)
+	edit := Edit{Place: s.Describe(s.workload.Root)}
 	if err := s.plan(&edit); err != nil {
 		return Edit{}, fmt.Errorf("%s: %w", edit.Place, cmp.Or(s.ctx.Err(), err))
 	}
-	if edit.Warnings = s.warnings; where.Branch == "" && !isCheckout(where.Root) {
+	if edit.Warnings = s.Warnings; where.Branch == "" && !render.IsCheckout(where.Root) {
 		edit.Warnings = append(edit.Warnings, where.Root+" is not in a Git checkout; check that nothing outside of it reads the edited files")
 	}
 	return edit, nil
@@ -183,14 +97,14 @@ func (s *search) run() (_ Edit, err error) {
 func (s *search) plan(edit *Edit) error {
 	rendered := s.surroundings()
 	for _, o := range rendered {
-		edit.Rendered = append(edit.Rendered, o.value)
+		edit.Rendered = append(edit.Rendered, o.Value)
 	}
 	steps, err := s.changes(edit, s.workload, rendered)
 	if s.intended = slices.Concat(steps...); err != nil || len(steps) == 0 {
 		return err
 	}
 	write := s.writeProven
-	if s.isDraft {
+	if s.IsDraft {
 		write = s.draft
 	}
 	e, err := write(edit, steps)
@@ -198,29 +112,30 @@ func (s *search) plan(edit *Edit) error {
 		return s.withUncommitted(err)
 	}
 	for _, c := range s.intended {
-		from, to := yamledit.Difference(text(c.old), text(c.value)) // other options in the same text may be secret
+		// other options in the same text may be secret
+		from, to := yamledit.Difference(render.Text(c.old), render.Text(c.value))
 		edit.Values = append(edit.Values, Value{c.name, from, to})
 	}
 	for _, path := range slices.Sorted(maps.Keys(e)) {
-		before, err := s.batch.edits.read(path)
+		before, err := s.batch.edits.Read(path)
 		if err != nil {
 			return err
 		}
-		if _, known := s.originals[path]; !known {
-			s.originals[path] = before
+		if _, known := s.Originals[path]; !known {
+			s.Originals[path] = before
 		}
-		edit.Files = append(edit.Files, File{filepath.ToSlash(s.name(path)), before, e[path]})
+		edit.Files = append(edit.Files, File{filepath.ToSlash(s.Name(path)), before, e[path]})
 	}
-	for _, r := range s.workload.root.chain() {
-		if len(s.edited(r.reads, e)) > 0 && !s.where.reaches(strings.TrimPrefix(r.revision, "refs/heads/")) {
-			s.warnings = append(s.warnings, fmt.Sprintf("%s deploys the revision %s; take the edit there", r.carrier, r.revision))
+	for _, r := range s.workload.Root.Chain() {
+		if len(s.Edited(r.Reads, e)) > 0 && !reaches(s.Where, strings.TrimPrefix(r.Revision, "refs/heads/")) {
+			s.Warnings = append(s.Warnings, fmt.Sprintf("%s deploys the revision %s; take the edit there", r.Carrier, r.Revision))
 		}
 	}
 	return nil
 }
 
-func (s *search) writeProven(edit *Edit, steps [][]change) (edits, error) {
-	s.lenient = s.workload.root.doubted() != nil
+func (s *search) writeProven(edit *Edit, steps [][]change) (render.Edits, error) {
+	s.lenient = s.workload.Root.Doubted() != nil
 	e, err := s.write(nil, steps)
 	if err != nil && s.blocked { // the user may allow these readers
 		s.lenient = true
@@ -233,31 +148,27 @@ func (s *search) writeProven(edit *Edit, steps [][]change) (edits, error) {
 }
 
 // reaches is true if the edit will get to a revision. A branch that is only checked out is on its way into main or master.
-func (w Where) reaches(revision string) bool {
+func reaches(w render.Where, revision string) bool {
 	trunk := func(branch string) bool { return branch == "main" || branch == "master" }
 	return revision == "" || revision == "HEAD" || revision == w.Branch || trunk(revision) && !trunk(w.Branch) && !w.IsBase
 }
 
 // surroundings are the workload, the other objects of its root and those beside its HelmRelease, and its autoscalers elsewhere.
-func (s *search) surroundings() []object {
-	r := s.workload.root
-	all, _ := s.render(r, nil) // it was rendered
-	if r.carrier.kind == "HelmRelease" {
-		beside, _ := s.render(r.parent, nil) // a failure is a doubt of the proof
+func (s *search) surroundings() []render.Object {
+	r := s.workload.Root
+	all, _ := s.Render(r, nil) // it was rendered
+	if r.Carrier.Kind == "HelmRelease" {
+		beside, _ := s.Render(r.Parent, nil) // a failure is a doubt of the proof
 		all = append(all, beside...)
 	}
 	for _, a := range s.want.Autoscalers {
-		if wanted := (id{a.Kind, s.want.Namespace, a.Name}); !slices.ContainsFunc(all, func(o object) bool { return o.is(wanted) }) {
-			if o, ok := s.lookUp(r, wanted, nil); ok {
+		wanted := render.ID{Kind: a.Kind, Namespace: s.want.Namespace, Name: a.Name}
+		if !slices.ContainsFunc(all, func(o render.Object) bool { return o.Is(wanted) }) {
+			if o, ok := s.LookUp(r, wanted, nil); ok {
 				all = append(all, o)
 			}
 		}
 	}
-	return append([]object{s.workload}, slices.DeleteFunc(all, func(o object) bool { return o.id == s.workload.id })...)
-}
-
-// within is true if path is folder or lies below it.
-func within(folder, path string) bool {
-	rest, ok := strings.CutPrefix(path, strings.TrimSuffix(folder, string(os.PathSeparator)))
-	return ok && (rest == "" || rest[0] == os.PathSeparator)
+	all = slices.DeleteFunc(all, func(o render.Object) bool { return o.ID == s.workload.ID })
+	return append([]render.Object{s.workload}, all...)
 }

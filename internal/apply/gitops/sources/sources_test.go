@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/chart"
 	"github.com/plimsoll/plimsoll/test/support/tier"
@@ -112,7 +113,8 @@ func (x example) run(t *testing.T) {
 	if x.want != nil {
 		x.want(&want)
 	}
-	where := Where{Root: root, Path: filepath.Join(root, x.to), Remotes: []string{"https://example.test/a/deploy"}}
+	where := render.Where{Root: root, Path: filepath.Join(root, x.to),
+		Remotes: []string{"https://example.test/a/deploy"}}
 	if x.chart != nil {
 		where.Chart = filepath.Join(checkoutOf(t, x.chart), "chart")
 	}
@@ -290,7 +292,7 @@ func BenchmarkLargeCheckout(b *testing.B) {
 		root, want := checkoutOf(b, all), memory()
 		want.Name = "s250"
 		for b.Loop() {
-			if e, err := Plan(b.Context(), want, Where{Root: root, Path: root}); err != nil || len(e.Files) != 1 || len(all) < 5000 {
+			if e, err := Plan(b.Context(), want, render.Where{Root: root, Path: root}); err != nil || len(e.Files) != 1 || len(all) < 5000 {
 				b.Fatal(err, len(all))
 			}
 		}

@@ -10,7 +10,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/plimsoll/plimsoll/internal/apply/gitops/yamledit"
+	"github.com/plimsoll/plimsoll/internal/render"
+	"github.com/plimsoll/plimsoll/internal/yamledit"
 )
 
 // assignment is one of Helm's values.
@@ -27,8 +28,8 @@ var resourcesKey = regexp.MustCompile(`\.Values\.([\w.]*[rR]esources)\b`)
 // keyOfResources finds the key that sets the resources of a container. Charts name their keys freely, so each candidate gets an
 // amount of its own as a marker, and the rendering shows which one arrives.
 func (s *search) keyOfResources(c change) (yamledit.Path, error) {
-	r := c.of.root
-	_, values, err := s.template(r, nil, nil)
+	r := c.of.Root
+	_, values, err := s.Template(r, nil, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -40,18 +41,18 @@ func (s *search) keyOfResources(c change) (yamledit.Path, error) {
 			keys = append(keys, p)
 		}
 	}
-	visit(values, nil, func(p yamledit.Path, v any) {
-		if len(p) > 0 && strings.HasSuffix(strings.ToLower(text(p[len(p)-1])), "resources") || get(v, "requests") != nil || get(v, "limits") != nil {
+	render.Visit(values, nil, func(p yamledit.Path, v any) {
+		if len(p) > 0 && strings.HasSuffix(strings.ToLower(render.Text(p[len(p)-1])), "resources") || render.Get(v, "requests") != nil || render.Get(v, "limits") != nil {
 			add(p)
 		}
 	})
-	eachTemplate(s.copyOf(r.chart).folder, func(_ string, template []byte) {
+	render.EachTemplate(s.CopyOf(r.Chart).Folder, func(_ string, template []byte) {
 		for _, m := range resourcesKey.FindAllSubmatch(template, -1) {
 			add(yamledit.Keys(string(m[1])))
 		}
 	})
-	visit(values, nil, func(p yamledit.Path, v any) {
-		if get(v, "image") != nil {
+	render.Visit(values, nil, func(p yamledit.Path, v any) {
+		if render.Get(v, "image") != nil {
 			add(p.To("resources"))
 		}
 	})
@@ -61,10 +62,10 @@ func (s *search) keyOfResources(c change) (yamledit.Path, error) {
 		for i, key := range keys {
 			markers = key.To("limits", "memory").With(key.To("requests", "memory").With(markers, marker(i)), marker(i))
 		}
-		rendered, _, err := s.template(r, nil, markers)
+		rendered, _, err := s.Template(r, nil, markers)
 		for _, o := range rendered {
 			for i, key := range keys {
-				if o.is(c.of.id) && strings.Contains(text(c.resources.Get(o.value)), marker(i)) {
+				if o.Is(c.of.ID) && strings.Contains(render.Text(c.resources.Get(o.Value)), marker(i)) {
 					return key, nil
 				}
 			}
@@ -82,12 +83,12 @@ func (s *search) keyOfResources(c change) (yamledit.Path, error) {
 }
 
 // setResources writes the changes to the resources of one container.
-func (s *search) setResources(e edits, step []change) (edits, error) {
+func (s *search) setResources(e render.Edits, step []change) (render.Edits, error) {
 	key, err := s.keyOfResources(step[0])
 	if err != nil {
 		return nil, err
 	}
-	if s.isDraft && s.reachesOthers(key, step[0]) {
+	if s.IsDraft && s.reachesOthers(key, step[0]) {
 		return nil, ErrNoDraft
 	}
 	var few, all []assignment
@@ -95,12 +96,13 @@ func (s *search) setResources(e edits, step []change) (edits, error) {
 		few = append(few, assignment{key.To(c.path[len(c.resources):]...), c.value})
 	}
 	// A chart may have a default that goes as a whole when the first value is set.
-	visit(step[0].resources.Get(changed([]object{step[0].of}, step)[0].value), key, func(p yamledit.Path, v any) {
+	wanted := step[0].resources.Get(changed([]render.Object{step[0].of}, step)[0].Value)
+	render.Visit(wanted, key, func(p yamledit.Path, v any) {
 		if _, isMap := v.(map[string]any); !isMap && v != nil {
 			all = append(all, assignment{p, v})
 		}
 	})
-	r, err := s.now(step[0].of.root, e)
+	r, err := s.Now(step[0].of.Root, e)
 	if err != nil {
 		return nil, err
 	}
@@ -108,17 +110,17 @@ func (s *search) setResources(e edits, step []change) (edits, error) {
 }
 
 // valueWays write one change through any key that leads to it: one that has the present value, or is named like the field.
-func (s *search) valueWays(e edits, c change) []way {
-	r := c.of.root
-	_, values, _ := s.template(r, e, nil) // it was rendered
+func (s *search) valueWays(e render.Edits, c change) []way {
+	r := c.of.Root
+	_, values, _ := s.Template(r, e, nil) // it was rendered
 	var likely, others [][]assignment
-	was, is := yamledit.Difference(text(c.old), text(c.value))
+	was, is := yamledit.Difference(render.Text(c.old), render.Text(c.value))
 	variable, isVariable := c.path[max(0, len(c.path)-2)].(yamledit.Named)
-	visit(values, nil, func(p yamledit.Path, v any) {
+	render.Visit(values, nil, func(p yamledit.Path, v any) {
 		if len(p) == 0 {
 			return
 		}
-		name := strings.ToLower(text(p[len(p)-1]))
+		name := strings.ToLower(render.Text(p[len(p)-1]))
 		add := func(key yamledit.Path, value any) {
 			if !slices.ContainsFunc([]string{"cpu", "replica"}, func(hint string) bool {
 				return strings.Contains(strings.ToLower(c.name), hint) != strings.Contains(strings.ToLower(key.String()), hint)
@@ -130,7 +132,7 @@ func (s *search) valueWays(e edits, c change) []way {
 		}
 		switch now, isText := v.(string); {
 		case c.old != nil && v != nil && sameAmount(v, c.old):
-			if number, err := strconv.Atoi(text(c.value)); err == nil && !isText {
+			if number, err := strconv.Atoi(render.Text(c.value)); err == nil && !isText {
 				add(p, number)
 			} else {
 				add(p, c.value)
@@ -158,13 +160,15 @@ func (s *search) valueWays(e edits, c change) []way {
 }
 
 // assignWays write sets of assignments to the layers of a release.
-func (s *search) assignWays(r *root, e edits, tries [][]assignment) (ways []way) {
+func (s *search) assignWays(r *render.Root, e render.Edits, tries [][]assignment) (ways []way) {
 	for _, try := range tries {
 		removes := slices.ContainsFunc(try, func(a assignment) bool { return a.value == yamledit.Removed{} })
 		for _, l := range s.writable(r, e, try) {
-			ways = append(ways, func() (edits, error) { return s.assignIn(e, r.chart, l, try, yamledit.Removed{}) })
+			ways = append(ways, func() (render.Edits, error) {
+				return s.assignIn(e, r.Chart, l, try, yamledit.Removed{})
+			})
 			if removes { // only null removes what a weaker layer sets
-				ways = append(ways, func() (edits, error) { return s.assignIn(e, r.chart, l, try, nil) })
+				ways = append(ways, func() (render.Edits, error) { return s.assignIn(e, r.Chart, l, try, nil) })
 			}
 		}
 	}
@@ -173,40 +177,41 @@ func (s *search) assignWays(r *root, e edits, tries [][]assignment) (ways []way)
 
 // writable are the layers that may take assignments: those that have their keys first, then the strongest. The values of the
 // chart are among them only if nothing overrides them.
-func (s *search) writable(r *root, e edits, try []assignment) []layer {
-	c := r.chart
-	layers := slices.DeleteFunc(slices.Clone(c.layers), func(l layer) bool {
-		return l.key != "" || l.readOnly || l.file != "" && l.holder.root != nil && s.inBase(l.holder.root, l.file)
+func (s *search) writable(r *render.Root, e render.Edits, try []assignment) []render.Layer {
+	c := r.Chart
+	layers := slices.DeleteFunc(slices.Clone(c.Layers), func(l render.Layer) bool {
+		return l.Key != "" || l.ReadOnly || l.File != "" && l.Holder.Root != nil && s.inBase(l.Holder.Root, l.File)
 	})
 	slices.Reverse(layers)
-	if defaults := filepath.Join(c.folder, "values.yaml"); c.folder != "" && !c.frozen && !c.hasValues() && exists(defaults) {
-		layers = append(layers, layer{file: defaults})
+	if defaults := filepath.Join(c.Folder, "values.yaml"); c.Folder != "" && !c.Frozen && !c.HasValues() && render.Exists(defaults) {
+		layers = append(layers, render.Layer{File: defaults})
 	}
-	rank := func(l layer) (steps int) {
-		values := l.values(e)
+	rank := func(l render.Layer) (steps int) {
+		values := l.Values(e)
 		for _, a := range try {
 			_, n := a.key.Follow(values)
 			steps = max(steps, 2*n)
 		}
-		if values != nil || l.file != "" && l.path == nil {
+		if values != nil || l.File != "" && l.Path == nil {
 			steps++
 		}
 		return steps
 	}
-	slices.SortStableFunc(layers, func(a, b layer) int { return rank(b) - rank(a) })
+	slices.SortStableFunc(layers, func(a, b render.Layer) int { return rank(b) - rank(a) })
 	return layers
 }
 
 // assignIn writes assignments to a layer, or to a stronger one that has the key. gone is written for a value that must go.
-func (s *search) assignIn(e edits, r *release, chosen layer, try []assignment, gone any) (next edits, err error) {
+func (s *search) assignIn(e render.Edits, r *render.Release, chosen render.Layer, try []assignment, gone any,
+) (next render.Edits, err error) {
 	var waiting []assignment
 	for i := 0; i < len(try)+len(waiting); i++ {
 		a, l := slices.Concat(try, waiting)[i], chosen
-		for _, stronger := range slices.Backward(r.layers) {
-			if stronger.file == chosen.file && stronger.holder.id == chosen.holder.id && slices.Equal(stronger.path, chosen.path) {
+		for _, stronger := range slices.Backward(r.Layers) {
+			if stronger.File == chosen.File && stronger.Holder.ID == chosen.Holder.ID && slices.Equal(stronger.Path, chosen.Path) {
 				break
 			}
-			if stronger.key == a.key.String() || stronger.key == "" && !stronger.readOnly && a.key.Get(stronger.values(e)) != nil {
+			if stronger.Key == a.key.String() || stronger.Key == "" && !stronger.ReadOnly && a.key.Get(stronger.Values(e)) != nil {
 				l = stronger
 				break
 			}
@@ -215,16 +220,16 @@ func (s *search) assignIn(e edits, r *release, chosen layer, try []assignment, g
 			a.value = gone
 		}
 		switch {
-		case l.file != "" && l.holder.value == nil:
-			next, err = s.set(e, spot{file: l.file, path: l.path}, a.key, a.value)
-		case l.file != "":
-			next, err = s.set(e, spot{file: l.file}, a.key, a.value)
-		case l.key == "":
-			next, err = s.setField(e, change{of: l.holder, path: l.path.To(a.key...), value: a.value})
-		case a.value == yamledit.Removed{} && l.holder.kind == "Application":
-			next, err = s.setField(e, change{of: l.holder, path: l.path[:len(l.path)-1], value: a.value})
+		case l.File != "" && l.Holder.Value == nil:
+			next, err = s.set(e, render.Spot{File: l.File, Path: l.Path}, a.key, a.value)
+		case l.File != "":
+			next, err = s.set(e, render.Spot{File: l.File}, a.key, a.value)
+		case l.Key == "":
+			next, err = s.setField(e, change{of: l.Holder, path: l.Path.To(a.key...), value: a.value})
+		case a.value == yamledit.Removed{} && l.Holder.Kind == "Application":
+			next, err = s.setField(e, change{of: l.Holder, path: l.Path[:len(l.Path)-1], value: a.value})
 		default:
-			next, err = s.setField(e, change{of: l.holder, path: l.path, value: cmp.Or(text(a.value), "null")})
+			next, err = s.setField(e, change{of: l.Holder, path: l.Path, value: cmp.Or(render.Text(a.value), "null")})
 		}
 		switch {
 		case errors.Is(err, yamledit.ErrShared) && i < len(try):

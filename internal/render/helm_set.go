@@ -1,4 +1,4 @@
-package sources
+package render
 
 import (
 	"errors"
@@ -90,14 +90,15 @@ func SetFlagOf(v trial.HelmValue) string {
 	return "--set"
 }
 
-func setsResources(v trial.HelmValue) bool {
+// SetsResources reports whether the key of v leads to requests or limits.
+func SetsResources(v trial.HelmValue) bool {
 	return strings.Contains(strings.ToLower(v.Key), "resources.")
 }
 
 // setFlags returns the flags for Helm. With markers, it leaves out the resources, which would hide the markers.
 func setFlags(set []trial.HelmValue, hasMarkers bool) (flags []string) {
 	for _, v := range set {
-		if !hasMarkers || !setsResources(v) {
+		if !hasMarkers || !SetsResources(v) {
 			flags = append(flags, SetFlagOf(v)+"="+v.Key+"="+v.Value)
 		}
 	}
@@ -106,13 +107,13 @@ func setFlags(set []trial.HelmValue, hasMarkers bool) (flags []string) {
 
 // withSetAdvice returns Helm's error without secret values. If the user installs the chart, it adds how to give
 // a value.
-func withSetAdvice(r *root, err error) error {
-	if !r.guessed() || errors.Is(err, errNoHelm) {
+func withSetAdvice(r *Root, err error) error {
+	if !r.Guessed() || errors.Is(err, errNoHelm) {
 		return err
 	}
 	text := err.Error()
 	advice := "if the chart needs a value, give it with --set KEY=VALUE or --values FILE"
-	for _, v := range r.chart.set {
+	for _, v := range r.Chart.Set {
 		switch {
 		case v.Secret && v.Value == UnknownValue:
 			advice += fmt.Sprintf("; the report does not have the secret value of %s", v.Key)
@@ -121,28 +122,4 @@ func withSetAdvice(r *root, err error) error {
 		}
 	}
 	return fmt.Errorf("%s; %s", text, advice)
-}
-
-// withUncommitted adds to the error of an edit the flags and the files outside Git that set resources, because these
-// may override the edited file.
-func (s *search) withUncommitted(err error) error {
-	r := s.workload.root
-	if !r.guessed() {
-		return err
-	}
-	var overrides []string
-	for _, l := range r.chart.layers {
-		if l.unseen && strings.Contains(strings.ToLower(text(l.values(nil))), "resources") {
-			overrides = append(overrides, s.name(l.file)+", which Git ignores or does not have")
-		}
-	}
-	for _, v := range r.chart.set {
-		if setsResources(v) {
-			overrides = append(overrides, SetFlagOf(v)+" "+v.Key)
-		}
-	}
-	if len(overrides) == 0 {
-		return err
-	}
-	return fmt.Errorf("%w\nMove the resources into a committed file of values, out of:%s", err, lines(overrides))
 }

@@ -1,4 +1,4 @@
-package sources
+package render
 
 import (
 	"cmp"
@@ -42,66 +42,66 @@ func (w Where) InChart() Where {
 
 // Render returns what the places at where.Path deploy, as "apply --to" sees them. If want names a workload, it returns
 // only the places that have that workload. A chart is rendered with its own values, unless where names others.
-func Render(ctx context.Context, where Where, want Want) ([]Rendered, error) {
-	planner, err := NewPlanner(where.InChart())
+func Render(ctx context.Context, where Where, want Workload) ([]Rendered, error) {
+	renderer, err := NewRenderer(where.InChart())
 	if err != nil {
 		return nil, err
 	}
-	defer planner.Close()
-	s, err := planner.newSearch(ctx, want)
+	defer renderer.Close()
+	s, err := renderer.NewSearch(ctx, want)
 	if err != nil {
 		return nil, err
 	}
 	s.isForTest = true
-	s.findRoots()
+	s.FindRoots()
 	var all []Rendered
 	var broken []error
-	for _, r := range s.roots {
-		if r.only != "" || r.isSet() || !s.asked(r) {
+	for _, r := range s.Roots {
+		if r.Only != "" || r.IsSet() || !s.asked(r) {
 			continue
 		}
 		rendered, err := s.renderWhole(r)
 		switch {
 		case err != nil:
-			broken = append(broken, fmt.Errorf("%s: %w", s.describe(r), err))
+			broken = append(broken, fmt.Errorf("%s: %w", s.Describe(r), err))
 		case slices.ContainsFunc(rendered, s.isWanted):
 			all = append(all, s.renderedOf(r, rendered))
 		}
 	}
 	if len(all) == 0 && len(broken) > 0 {
-		return nil, listed(broken, "%s can't be rendered:", s.name(where.Path))
+		return nil, listed(broken, "%s can't be rendered:", s.Name(where.Path))
 	}
 	return all, nil
 }
 
 // renderWhole fails if a part of r is missing, because a test without that part would be of another program. Unless the
 // user or the workload's name tells the name of a chart's release, the release is named after the chart's folder.
-func (s *search) renderWhole(r *root) ([]object, error) {
-	if r.chart != nil && r.chart.name == anyRelease && s.want.Name == "" {
-		r.chart.name = filepath.Base(r.chart.folder)
+func (s *Search) renderWhole(r *Root) ([]Object, error) {
+	if r.Chart != nil && r.Chart.name == anyRelease && s.want.Name == "" {
+		r.Chart.name = filepath.Base(r.Chart.Folder)
 	}
 	rendered, err := s.renderFirst(r)
 	return rendered, cmp.Or(err, r.doubt)
 }
 
 // isWanted reports whether o is the wanted workload, or has a Pod template if no workload is named.
-func (s *search) isWanted(o object) bool {
+func (s *Search) isWanted(o Object) bool {
 	if s.want.Name == "" {
-		return s.want.AnyObject || get(o.value, "spec.template.spec.containers") != nil
+		return s.want.AnyObject || Get(o.Value, "spec.template.spec.containers") != nil
 	}
-	return o.kind == s.want.Kind && o.name == s.want.Name
+	return o.Kind == s.want.Kind && o.Name == s.want.Name
 }
 
 // renderedOf describes the objects that r has rendered.
-func (s *search) renderedOf(r *root, objects []object) Rendered {
-	rendered := Rendered{Place: s.describe(r), YAML: manifestText(objects)}
-	if r.plain != nil && r.parent == nil {
-		rendered.Plain = r.path
+func (s *Search) renderedOf(r *Root, objects []Object) Rendered {
+	rendered := Rendered{Place: s.Describe(r), YAML: manifestText(objects)}
+	if r.plain != nil && r.Parent == nil {
+		rendered.Plain = r.Path
 	}
-	if r.guessed() {
-		rendered.HelmRelease = r.chart.name
-		documents, _ := edits(nil).documents(filepath.Join(r.chart.folder, "Chart.yaml")) // Helm has read it
-		rendered.Chart = word(first(documents), "name")
+	if r.Guessed() {
+		rendered.HelmRelease = r.Chart.name
+		documents, _ := Edits(nil).Documents(filepath.Join(r.Chart.Folder, "Chart.yaml")) // Helm has read it
+		rendered.Chart = Word(First(documents), "name")
 	}
 	return rendered
 }

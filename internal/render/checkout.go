@@ -1,4 +1,4 @@
-package sources
+package render
 
 import (
 	"bytes"
@@ -17,25 +17,25 @@ import (
 	gitignore "github.com/monochromegane/go-gitignore"
 	"sigs.k8s.io/kustomize/api/konfig"
 
-	"github.com/plimsoll/plimsoll/internal/apply/gitops/yamledit"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/yamledit"
 )
 
-// checkout is what one reading of all files has found. It keeps only what says who deploys what.
-type checkout struct {
-	folder string
+// Checkout is what one reading of all files has found. It keeps only what says who deploys what.
+type Checkout struct {
+	Folder string
 	// paths are its folders, links and manifests, each folder before its content. positions says where each folder is among them.
 	paths     []string
 	positions map[string]int
-	// kustomizations are by their folders; charts are folders; links have their final targets.
-	kustomizations map[string]*kustomization
+	// Kustomizations are by their folders; charts are folders; links have their final targets.
+	Kustomizations map[string]*Kustomization
 	charts         []string
 	links          map[string]string
 	// heads are the objects of each file that may matter. Only carriers have their value.
-	heads map[string][]object
+	heads map[string][]Object
 	// sources are Flux's, by kind and name. repositories are the names of all that sources and carriers name.
-	sources      map[id][]any
+	sources      map[ID][]any
 	repositories map[string]bool
 	// values are the top keys of files that may be Helm values.
 	values map[string][]string
@@ -58,16 +58,18 @@ var (
 	sealed     = regexp.MustCompile(`ENC\[AES256_GCM,`)
 )
 
-// encrypted knows SOPS, git-crypt and Ansible Vault.
-func encrypted(text []byte) bool {
+// IsEncrypted knows SOPS, git-crypt and Ansible Vault.
+func IsEncrypted(text []byte) bool {
 	start := string(text[:min(len(text), 16)])
 	return strings.HasPrefix(start, "\x00GITCRYPT") || strings.HasPrefix(start, "$ANSIBLE_VAULT") || sealed.Match(text)
 }
 
-var errIsEncrypted = errors.New("is encrypted")
+// ErrEncrypted is the cause of each error about an encrypted file.
+var ErrEncrypted = errors.New("is encrypted")
 
-func errEncrypted(name string) error {
-	return fmt.Errorf("%s %w; change it by hand, or move the resources into a file that is not", name, errIsEncrypted)
+// EncryptedError returns the error for an encrypted file that would have to change.
+func EncryptedError(name string) error {
+	return fmt.Errorf("%s %w; change it by hand, or move the resources into a file that is not", name, ErrEncrypted)
 }
 
 // overLimit marks the error of a file that is too large or too deep as bad input.
@@ -78,9 +80,9 @@ func overLimit(err error) error {
 	return err
 }
 
-func readCheckout(ctx context.Context, folder string) (*checkout, error) {
-	c := &checkout{folder: folder, positions: map[string]int{}, kustomizations: map[string]*kustomization{}, links: map[string]string{},
-		heads: map[string][]object{}, sources: map[id][]any{}, repositories: map[string]bool{}, values: map[string][]string{},
+func readCheckout(ctx context.Context, folder string) (*Checkout, error) {
+	c := &Checkout{Folder: folder, positions: map[string]int{}, Kustomizations: map[string]*Kustomization{}, links: map[string]string{},
+		heads: map[string][]Object{}, sources: map[ID][]any{}, repositories: map[string]bool{}, values: map[string][]string{},
 		ignores: map[string]gitignore.IgnoreMatcher{}, unread: map[string]error{}, opaque: map[string]error{}}
 	c.malformed = map[string]error{}
 	err := filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error {
@@ -89,7 +91,7 @@ func readCheckout(ctx context.Context, folder string) (*checkout, error) {
 			return err
 		case err != nil:
 			c.unread[path] = err
-		case entry.IsDir() && path != folder && (name == ".git" || name == "node_modules" || isCheckout(path)),
+		case entry.IsDir() && path != folder && (name == ".git" || name == "node_modules" || IsCheckout(path)),
 			entry.IsDir() && slices.Contains([]string{"templates", "charts", "crds", "ci", "tests"}, name) && isChart(filepath.Dir(path)):
 			return cmp.Or(c.findLinks(path), fs.SkipDir)
 		case entry.IsDir():
@@ -100,10 +102,10 @@ func readCheckout(ctx context.Context, folder string) (*checkout, error) {
 			}
 		case !entry.Type().IsRegular():
 		case name == ".gitignore" || name == ".sourceignore":
-			content, _ := edits(nil).read(path)                        // then it ignores nothing
+			content, _ := Edits(nil).Read(path)                        // then it ignores nothing
 			patterns := strings.ReplaceAll(string(content), "**/", "") // the library matches at any depth, and does not know two stars
 			c.ignores[path] = gitignore.NewGitIgnoreFromReader(filepath.Dir(path), strings.NewReader(patterns))
-		case helmfile.MatchString(filepath.ToSlash(c.name(path))):
+		case helmfile.MatchString(filepath.ToSlash(c.Name(path))):
 			c.readHelmfile(path)
 		case name == "Chart.yaml":
 			c.charts, c.paths, c.values[path] = append(c.charts, filepath.Dir(path)), append(c.paths, path), nil
@@ -116,7 +118,7 @@ func readCheckout(ctx context.Context, folder string) (*checkout, error) {
 	return c, err
 }
 
-func (c *checkout) addLink(path string) bool {
+func (c *Checkout) addLink(path string) bool {
 	target, err := filepath.EvalSymlinks(path)
 	if err == nil {
 		c.links[path], c.paths = target, append(c.paths, path)
@@ -125,7 +127,7 @@ func (c *checkout) addLink(path string) bool {
 }
 
 // findLinks notes the links among the templates and subcharts of a chart.
-func (c *checkout) findLinks(folder string) error {
+func (c *Checkout) findLinks(folder string) error {
 	if name := filepath.Base(folder); name != "templates" && name != "charts" {
 		return nil
 	}
@@ -137,20 +139,20 @@ func (c *checkout) findLinks(folder string) error {
 	})
 }
 
-// real is a path without links.
-func (c *checkout) real(path string) string {
-	for part := path; len(c.links) > 0 && len(part) > len(c.folder); part = filepath.Dir(part) {
+// Real is a path without links.
+func (c *Checkout) Real(path string) string {
+	for part := path; len(c.links) > 0 && len(part) > len(c.Folder); part = filepath.Dir(part) {
 		if target, ok := c.links[part]; ok {
-			return c.real(target + path[len(part):])
+			return c.Real(target + path[len(part):])
 		}
 	}
 	return path
 }
 
 // linked is true if a link leads to a file or to a folder above it.
-func (c *checkout) linked(file string) bool {
+func (c *Checkout) linked(file string) bool {
 	for _, target := range c.links {
-		if within(target, file) {
+		if Within(target, file) {
 			return true
 		}
 	}
@@ -158,20 +160,20 @@ func (c *checkout) linked(file string) bool {
 }
 
 // under returns the paths below a folder.
-func (c *checkout) under(folder string) []string {
+func (c *Checkout) under(folder string) []string {
 	from, ok := c.positions[folder]
 	to := from + 1
-	for ok && to < len(c.paths) && within(folder, c.paths[to]) {
+	for ok && to < len(c.paths) && Within(folder, c.paths[to]) {
 		to++
 	}
 	return c.paths[from+1 : to : to]
 }
 
 // ignored asks the files of this name in the folders above a path.
-func (c *checkout) ignored(by, path string) bool {
+func (c *Checkout) ignored(by, path string) bool {
 	for file, patterns := range c.ignores {
 		folder := filepath.Dir(file)
-		for part := path; filepath.Base(file) == by && part != folder && within(folder, part); part = filepath.Dir(part) {
+		for part := path; filepath.Base(file) == by && part != folder && Within(folder, part); part = filepath.Dir(part) {
 			if _, isFolder := c.positions[part]; patterns.Match(part, isFolder || part != path) {
 				return true
 			}
@@ -188,12 +190,16 @@ func isYAML(path string) bool {
 }
 func isFile(path string) bool { info, err := os.Stat(path); return err == nil && !info.IsDir() }
 
-func exists(path string) bool    { _, err := os.Stat(path); return err == nil }
-func isChart(dir string) bool    { return exists(filepath.Join(dir, "Chart.yaml")) }
-func isCheckout(dir string) bool { return exists(filepath.Join(dir, ".git")) }
+// Exists reports whether path is a file or a folder.
+func Exists(path string) bool { _, err := os.Stat(path); return err == nil }
+
+func isChart(dir string) bool { return Exists(filepath.Join(dir, "Chart.yaml")) }
+
+// IsCheckout reports whether dir is the top of a Git checkout.
+func IsCheckout(dir string) bool { return Exists(filepath.Join(dir, ".git")) }
 
 // IsInCheckout reports whether path lies in a Git checkout.
-func IsInCheckout(path string) bool { return isCheckout(RootOf(path)) }
+func IsInCheckout(path string) bool { return IsCheckout(RootOf(path)) }
 
 // RootOf is the Git checkout that path lies in, or else its folder.
 func RootOf(path string) string {
@@ -201,16 +207,16 @@ func RootOf(path string) string {
 		path = filepath.Dir(path)
 	}
 	for dir := path; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-		if isCheckout(dir) {
+		if IsCheckout(dir) {
 			return dir
 		}
 	}
 	return path
 }
 
-func (c *checkout) read(path string) {
-	content, err := edits(nil).read(path)
-	if err == nil && !encrypted(content) {
+func (c *Checkout) read(path string) {
+	content, err := Edits(nil).Read(path)
+	if err == nil && !IsEncrypted(content) {
 		content, err = input.Decode(content, input.MaxManifests)
 	}
 	if err != nil {
@@ -219,8 +225,8 @@ func (c *checkout) read(path string) {
 		}
 		return
 	}
-	if encrypted(content) {
-		c.unread[path] = fmt.Errorf("it %w", errIsEncrypted)
+	if IsEncrypted(content) {
+		c.unread[path] = fmt.Errorf("it %w", ErrEncrypted)
 	}
 	name, kinds := filepath.Base(path), kindWord.FindAllSubmatch(content, -1)
 	has := func(kind *regexp.Regexp) bool {
@@ -239,25 +245,25 @@ func (c *checkout) read(path string) {
 	if err != nil && (has(deploys) || isKustomization(name)) {
 		c.opaque[path] = overLimit(err)
 	}
-	switch fields := mapOf(first(documents)); {
+	switch fields := MapOf(First(documents)); {
 	case isKustomization(name) && fields["spec"] == nil:
-		c.kustomizations[filepath.Dir(path)] = kustomizationOf(path, fields)
-		for _, generator := range list(fields, "configMapGenerator") {
-			c.heads[path] = append(c.heads[path], object{id: id{kind: "ConfigMap", name: word(generator, "name")}, at: spot{file: path}})
+		c.Kustomizations[filepath.Dir(path)] = kustomizationOf(path, fields)
+		for _, generator := range List(fields, "configMapGenerator") {
+			c.heads[path] = append(c.heads[path], Object{ID: ID{Kind: "ConfigMap", Name: Word(generator, "name")}, At: Spot{File: path}})
 		}
-	case mayBeValues && get(first(list(fields, "releases")), "chart") != nil && !isDefaults(path):
+	case mayBeValues && Get(First(List(fields, "releases")), "chart") != nil && !isDefaults(path):
 		c.readHelmfile(path)
-	case mayBeValues && fields["metadata"] == nil && fields["items"] == nil && len(objectsIn(path, documents[min(1, len(documents)):])) == 0:
+	case mayBeValues && fields["metadata"] == nil && fields["items"] == nil && len(ObjectsIn(path, documents[min(1, len(documents)):])) == 0:
 		c.values[path] = slices.Collect(maps.Keys(fields))
 	default:
-		for _, o := range objectsIn(path, documents) {
+		for _, o := range ObjectsIn(path, documents) {
 			c.note(o)
 		}
 	}
 }
 
 // unreadWith are the unread files, and the malformed ones that have this name in them.
-func (c *checkout) unreadWith(name string) map[string]error {
+func (c *Checkout) unreadWith(name string) map[string]error {
 	all := maps.Clone(c.unread)
 	for path, err := range c.malformed {
 		if text, _ := input.ReadText(path, nil, input.MaxManifests); bytes.Contains(text, []byte(name)) { // it was read
@@ -267,29 +273,29 @@ func (c *checkout) unreadWith(name string) map[string]error {
 	return all
 }
 
-func (c *checkout) note(o object) {
+func (c *Checkout) note(o Object) {
 	switch {
-	case isCarrier(o):
-		visit(o.value, nil, func(_ yamledit.Path, v any) { c.repositories[repositoryName(text(mapOf(v)["repoURL"]))] = true })
-	case provides.MatchString(o.kind):
-		c.repositories[repositoryName(word(o.value, "spec.url"))] = true
-		add := func(key id, source any) { c.sources[key] = append(c.sources[key], source) }
-		add(id{kind: o.kind, name: o.name}, o.value)
-		for _, artifact := range list(o.value, "spec.artifacts") {
-			add(id{kind: "ExternalArtifact", name: word(artifact, "name")}, artifact)
+	case IsCarrier(o):
+		Visit(o.Value, nil, func(_ yamledit.Path, v any) { c.repositories[repositoryName(Text(MapOf(v)["repoURL"]))] = true })
+	case provides.MatchString(o.Kind):
+		c.repositories[repositoryName(Word(o.Value, "spec.url"))] = true
+		add := func(key ID, source any) { c.sources[key] = append(c.sources[key], source) }
+		add(ID{Kind: o.Kind, Name: o.Name}, o.Value)
+		for _, artifact := range List(o.Value, "spec.artifacts") {
+			add(ID{Kind: "ExternalArtifact", Name: Word(artifact, "name")}, artifact)
 		}
-	case matters.MatchString(o.kind):
-		o.value = nil
+	case matters.MatchString(o.Kind):
+		o.Value = nil
 	default:
 		return
 	}
-	c.heads[o.at.file] = append(c.heads[o.at.file], o)
+	c.heads[o.At.File] = append(c.heads[o.At.File], o)
 }
 
-// name is what messages call a path.
-func (c *checkout) name(path string) string {
-	if !within(c.folder, path) {
+// Name is what messages call a path.
+func (c *Checkout) Name(path string) string {
+	if !Within(c.Folder, path) {
 		return path
 	}
-	return cmp.Or(strings.TrimPrefix(strings.TrimPrefix(path, c.folder), string(os.PathSeparator)), ".")
+	return cmp.Or(strings.TrimPrefix(strings.TrimPrefix(path, c.Folder), string(os.PathSeparator)), ".")
 }

@@ -1,4 +1,4 @@
-package sources
+package render
 
 import (
 	"bytes"
@@ -23,32 +23,33 @@ func ociChart(address, version string) remoteChart {
 	return remoteChart{address[:at], address[at:], version}
 }
 
-// chartFacts are what the files of a chart and of its subcharts tell without a rendering.
-type chartFacts struct {
+// ChartFacts are what the files of a chart and of its subcharts tell without a rendering.
+type ChartFacts struct {
 	reads map[string]bool
-	// makers are the templates that make objects of Flux or Argo CD, and carriers is their text.
-	makers    []string
+	// Makers are the templates that make objects of Flux or Argo CD, and carriers is their text.
+	Makers    []string
 	carriers  string
 	usesFiles bool
 }
 
 var carrierKind = regexp.MustCompile(`(?m)^[ -]{0,2}kind: *["']?(Application|ApplicationSet|HelmRelease|Kustomization)["']?\s*$`)
 
-func (s *search) factsOf(chart string) *chartFacts {
-	if f, known := s.facts[s.real(chart)]; known {
+// FactsOf returns the facts of the chart in a folder, which it reads only once.
+func (s *Search) FactsOf(chart string) *ChartFacts {
+	if f, known := s.facts[s.Real(chart)]; known {
 		return f
 	}
-	chart = s.real(chart)
-	f := &chartFacts{reads: map[string]bool{filepath.Join(chart, "values.yaml"): true}}
+	chart = s.Real(chart)
+	f := &ChartFacts{reads: map[string]bool{filepath.Join(chart, "values.yaml"): true}}
 	s.facts[chart] = f
-	eachTemplate(chart, func(path string, content []byte) {
+	EachTemplate(chart, func(path string, content []byte) {
 		if f.usesFiles = f.usesFiles || bytes.Contains(content, []byte(".Files.")); carrierKind.Match(content) {
-			f.makers, f.carriers, f.reads[path] = append(f.makers, s.real(path)), f.carriers+string(content), true
+			f.Makers, f.carriers, f.reads[path] = append(f.Makers, s.Real(path)), f.carriers+string(content), true
 		}
 	})
 	for _, d := range s.dependencies(chart) {
-		if folder := cmp.Or(d.folder, filepath.Join(chart, "charts", d.remote.name)); isChart(folder) {
-			part := s.factsOf(folder)
+		if folder := cmp.Or(d.Folder, filepath.Join(chart, "charts", d.remote.name)); isChart(folder) {
+			part := s.FactsOf(folder)
 			maps.Copy(f.reads, part.reads)
 			f.carriers += part.carriers
 		}
@@ -56,82 +57,84 @@ func (s *search) factsOf(chart string) *chartFacts {
 	return f
 }
 
-func eachTemplate(chart string, see func(path string, content []byte)) {
+// EachTemplate calls see for each file and folder among the templates of a chart.
+func EachTemplate(chart string, see func(path string, content []byte)) {
 	_ = filepath.WalkDir(filepath.Join(chart, "templates")+string(os.PathSeparator), func(path string, _ fs.DirEntry, _ error) error {
-		content, _ := edits(nil).read(path) // a folder has none, and helm says what else is wrong
+		content, _ := Edits(nil).Read(path) // a folder has none, and helm says what else is wrong
 		see(path, content)
 		return nil
 	})
 }
 
 // makesCarriers is true of a chart with templates for objects of Flux or Argo CD, or with values that name their repository.
-func (s *search) makesCarriers(r *root) bool {
-	return s.factsOf(r.chart.folder).carriers != "" || slices.ContainsFunc(r.chart.layers, func(l layer) bool {
+func (s *Search) makesCarriers(r *Root) bool {
+	return s.FactsOf(r.Chart.Folder).carriers != "" || slices.ContainsFunc(r.Chart.Layers, func(l Layer) bool {
 		content, _ := s.contentOf(l, s.scratch, nil) // the rendering says what is wrong
-		return bytes.Contains(content, []byte("repoURL")) && strings.Contains(text(l.values(nil)), "repoURL:")
+		return bytes.Contains(content, []byte("repoURL")) && strings.Contains(Text(l.Values(nil)), "repoURL:")
 	})
 }
 
 // carrierText has the templates and the values in which such a chart may name paths.
-func (s *search) carrierText(c *release) string {
-	all := s.factsOf(c.folder).carriers
-	for _, l := range append(slices.Clone(c.layers), layer{file: filepath.Join(c.folder, "values.yaml")}) {
-		all += "\n" + text(l.values(nil))
+func (s *Search) carrierText(c *Release) string {
+	all := s.FactsOf(c.Folder).carriers
+	for _, l := range append(slices.Clone(c.Layers), Layer{File: filepath.Join(c.Folder, "values.yaml")}) {
+		all += "\n" + Text(l.Values(nil))
 	}
 	return all
 }
 
 // dependencies are those of Chart.yaml, with the versions of Chart.lock.
-func (s *search) dependencies(chart string) (all []release) {
+func (s *Search) dependencies(chart string) (all []Release) {
 	in := func(name string) []any {
-		documents, _ := edits(nil).documents(filepath.Join(chart, name)) // helm says what is wrong with it
-		return list(first(documents), "dependencies")
+		documents, _ := Edits(nil).Documents(filepath.Join(chart, name)) // helm says what is wrong with it
+		return List(First(documents), "dependencies")
 	}
 	locked := append(in("Chart.lock"), in("requirements.lock")...)
 	for i, entry := range append(in("Chart.yaml"), in("requirements.yaml")...) {
-		d := release{remote: remoteChart{word(entry, "repository"), word(entry, "name"), word(entry, "version")}}
-		if i < len(locked) && word(locked[i], "name") == d.remote.name && strings.ContainsAny(d.remote.version, "^~<>*xX") {
-			d.remote.version = word(locked[i], "version")
+		d := Release{remote: remoteChart{Word(entry, "repository"), Word(entry, "name"), Word(entry, "version")}}
+		if i < len(locked) && Word(locked[i], "name") == d.remote.name && strings.ContainsAny(d.remote.version, "^~<>*xX") {
+			d.remote.version = Word(locked[i], "version")
 		}
 		if path, ok := strings.CutPrefix(d.remote.repository, "file://"); ok {
-			d.folder = filepath.Join(chart, path)
+			d.Folder = filepath.Join(chart, path)
 		}
 		all = append(all, d)
 	}
 	return all
 }
 
-// standIn lets --chart stand for the remote chart of r, whatever its name is.
-func (s *search) standIn(r *root) {
-	if s.standsFor = ""; r.chart != nil {
-		s.standsFor = r.chart.remote.name
+// StandIn lets --chart stand for the remote chart of r, whatever its name is.
+func (s *Search) StandIn(r *Root) {
+	if s.StandsFor = ""; r.Chart != nil {
+		s.StandsFor = r.Chart.remote.name
 	}
 }
 
 // folderOf is empty if a chart has to be downloaded.
-func (s *search) folderOf(c *release) string {
-	if c.folder == "" && (c.remote.name == s.standsFor || filepath.Base(c.remote.name) == s.givenChart) {
-		return s.where.Chart
+func (s *Search) folderOf(c *Release) string {
+	if c.Folder == "" && (c.remote.name == s.StandsFor || filepath.Base(c.remote.name) == s.givenChart) {
+		return s.Where.Chart
 	}
-	return c.folder
+	return c.Folder
 }
 
-// chartCopy is a private copy of a chart with its dependencies, so that the checkout stays as it is.
-type chartCopy struct {
-	folder string
+// ChartCopy is a private copy of a chart with its dependencies, so that the checkout stays as it is.
+type ChartCopy struct {
+	Folder string
 	// originals are by the paths of their copies. stale are the copies that the last rendering changed.
 	originals map[string]string
 	stale     map[string][]byte
 	err       error
 }
 
-func (s *search) copyOf(c *release) *chartCopy {
+// CopyOf returns the private copy of a release's chart, which it makes only once.
+func (s *Search) CopyOf(c *Release) *ChartCopy {
 	key := cmp.Or(s.folderOf(c), fmt.Sprint(c.remote))
 	if s.copies[key] == nil {
-		made := &chartCopy{folder: filepath.Join(s.scratch, strconv.Itoa(len(s.copies))), originals: map[string]string{},
+		made := &ChartCopy{Folder: filepath.Join(s.scratch, strconv.Itoa(len(s.copies))), originals: map[string]string{},
 			stale: map[string][]byte{}}
-		templates := filepath.Join(made.folder, "templates")
-		made.err = cmp.Or(s.fetch(c, made, made.folder, 0), os.MkdirAll(templates, 0o700),
+		templates := filepath.Join(made.Folder, "templates")
+		made.err = cmp.Or(s.fetch(c, made, made.Folder, 0), os.MkdirAll(templates, 0o700),
 			os.WriteFile(filepath.Join(templates, "plimsoll-values.yaml"), []byte(valuesTemplate), 0o600))
 		s.copies[key] = made
 	}
@@ -139,7 +142,7 @@ func (s *search) copyOf(c *release) *chartCopy {
 }
 
 // fetch puts a chart into the folder to, with the dependencies that "helm dependency build" would add.
-func (s *search) fetch(c *release, made *chartCopy, to string, depth int) error {
+func (s *Search) fetch(c *Release, made *ChartCopy, to string, depth int) error {
 	from := s.folderOf(c)
 	if from == "" {
 		if err := s.pullOnce(c.remote, to); err != nil {
@@ -155,7 +158,7 @@ func (s *search) fetch(c *release, made *chartCopy, to string, depth int) error 
 	for _, d := range s.dependencies(from) {
 		packed := regexp.MustCompile("^" + regexp.QuoteMeta(d.remote.name) + `(-v?\d.*)?$`)
 		part := filepath.Join(parts, normalized(d.remote.name+"-"+d.remote.version))
-		if d.remote.repository == "" || exists(part) || d.folder != "" && within(filepath.Join(from, "charts"), d.folder) ||
+		if d.remote.repository == "" || Exists(part) || d.Folder != "" && Within(filepath.Join(from, "charts"), d.Folder) ||
 			slices.ContainsFunc(built, func(entry fs.DirEntry) bool { return packed.MatchString(entry.Name()) }) {
 			continue
 		}
@@ -167,7 +170,7 @@ func (s *search) fetch(c *release, made *chartCopy, to string, depth int) error 
 }
 
 // pullAdvice returns what the user of the running command can do about a chart that "helm pull" can't get.
-func (s *search) pullAdvice(isDependency bool) string {
+func (s *Search) pullAdvice(isDependency bool) string {
 	switch {
 	case !s.isForTest:
 		return "give a copy of it with --chart"
@@ -184,7 +187,7 @@ type pulledChart struct {
 }
 
 // pullOnce is for a chart that many others depend on.
-func (s *search) pullOnce(c remoteChart, to string) error {
+func (s *Search) pullOnce(c remoteChart, to string) error {
 	pulled, known := s.pulled[c]
 	if !known {
 		pulled.folder = filepath.Join(s.scratch, fmt.Sprint("remote-", len(s.pulled)))
@@ -197,7 +200,7 @@ func (s *search) pullOnce(c remoteChart, to string) error {
 	return os.CopyFS(to, os.DirFS(pulled.folder))
 }
 
-func (s *search) pull(c remoteChart, to string) error {
+func (s *Search) pull(c remoteChart, to string) error {
 	folder, err := os.MkdirTemp(s.scratch, "pulled")
 	if err != nil {
 		return err
@@ -222,14 +225,14 @@ func (s *search) pull(c remoteChart, to string) error {
 }
 
 // copyFiles follows links, as helm does.
-func (s *search) copyFiles(made *chartCopy, from, to string, depth int) error {
+func (s *Search) copyFiles(made *ChartCopy, from, to string, depth int) error {
 	if isFile(from) {
-		made.originals[to] = s.real(from)
-		content, err := s.originals.read(s.real(from)) // show adds what was written since
+		made.originals[to] = s.Real(from)
+		content, err := s.Originals.Read(s.Real(from)) // show adds what was written since
 		return cmp.Or(err, os.WriteFile(to, content, 0o600))
 	}
 	if depth > 20 {
-		return fmt.Errorf("%s: links or dependencies lead in a circle", s.name(from))
+		return fmt.Errorf("%s: links or dependencies lead in a circle", s.Name(from))
 	}
 	entries, err := os.ReadDir(from)
 	err = cmp.Or(err, os.MkdirAll(to, 0o700))
@@ -242,7 +245,7 @@ func (s *search) copyFiles(made *chartCopy, from, to string, depth int) error {
 }
 
 // show gives the copy exactly these edits.
-func (c *chartCopy) show(e edits) (err error) {
+func (c *ChartCopy) show(e Edits) (err error) {
 	for path, content := range c.stale {
 		err = cmp.Or(err, os.WriteFile(path, content, 0o600))
 	}
@@ -254,9 +257,9 @@ func (c *chartCopy) show(e edits) (err error) {
 	return err
 }
 
-func (c *chartCopy) replace(path string, content []byte) error {
+func (c *ChartCopy) replace(path string, content []byte) error {
 	if _, saved := c.stale[path]; !saved {
-		c.stale[path], _ = edits(nil).read(path) // a missing values.yaml is like an empty file
+		c.stale[path], _ = Edits(nil).Read(path) // a missing values.yaml is like an empty file
 	}
 	return os.WriteFile(path, content, 0o600)
 }

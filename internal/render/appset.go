@@ -1,4 +1,4 @@
-package sources
+package render
 
 import (
 	"cmp"
@@ -17,7 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/yaml"
 
-	"github.com/plimsoll/plimsoll/internal/apply/gitops/yamledit"
+	"github.com/plimsoll/plimsoll/internal/yamledit"
 )
 
 // parameters are what a generator of an ApplicationSet gives its template for one Application.
@@ -32,40 +32,40 @@ const mostApplications = 20_000
 // generator follows https://argo-cd.readthedocs.io/en/stable/operator-manual/applicationset/. What only the cluster or a server
 // knows becomes one Application with unknown parts, and a doubt.
 type generator struct {
-	*search
-	edits      edits
+	*Search
+	edits      Edits
 	goTemplate bool
 	doubt      error
 }
 
-func (s *search) setRoot(o object) *root {
+func (s *Search) setRoot(o Object) *Root {
 	r := below(o, 0)
-	r.namespace = o.namespace
-	visit(get(o.value, "spec.generators"), nil, func(_ yamledit.Path, v any) {
-		for _, entry := range list(v, "git.files") {
-			for _, file := range s.matching(filepath.Join(s.folder, word(entry, "path"))) {
-				r.reads[file] = s.heads[file] == nil
+	r.namespace = o.Namespace
+	Visit(Get(o.Value, "spec.generators"), nil, func(_ yamledit.Path, v any) {
+		for _, entry := range List(v, "git.files") {
+			for _, file := range s.matching(filepath.Join(s.Folder, Word(entry, "path"))) {
+				r.Reads[file] = s.heads[file] == nil
 			}
 		}
 	})
 	return r
 }
 
-func (s *search) applications(r *root, e edits) (made rendering) {
-	spec := get(r.carrier.value, "spec")
-	g := generator{search: s, edits: e, goTemplate: get(spec, "goTemplate") == true}
-	for _, entry := range list(spec, "generators") {
+func (s *Search) applications(r *Root, e Edits) (made Rendering) {
+	spec := Get(r.Carrier.Value, "spec")
+	g := generator{Search: s, edits: e, goTemplate: Get(spec, "goTemplate") == true}
+	for _, entry := range List(spec, "generators") {
 		for _, p := range g.generate(entry) {
-			application := g.fill(merged(get(spec, "template"), mapOf(p[templateKey])), p)
-			if patch := word(spec, "templatePatch"); patch != "" {
+			application := g.fill(merged(Get(spec, "template"), MapOf(p[templateKey])), p)
+			if patch := Word(spec, "templatePatch"); patch != "" {
 				documents, err := yamledit.Read([]byte(g.fillText(patch, p)))
-				if application = merged(application, mapOf(first(documents))); err != nil {
+				if application = merged(application, MapOf(First(documents))); err != nil {
 					g.doubt = fmt.Errorf("its templatePatch: %w", err)
-					s.mayReadNamed(r, s.folder, patch)
+					s.mayReadNamed(r, s.Folder, patch)
 				}
 			}
 			application = merged(application, map[string]any{"apiVersion": "argoproj.io/v1alpha1", "kind": "Application"})
-			made.objects = append(made.objects, objectsIn(text(p[sourceKey]), []any{application})...)
+			made.Objects = append(made.Objects, ObjectsIn(Text(p[sourceKey]), []any{application})...)
 		}
 	}
 	made.doubt = g.doubt
@@ -78,21 +78,21 @@ func (g *generator) notKnown(format string, args ...any) []parameters {
 }
 
 func (g *generator) generate(entry any) (all []parameters) {
-	for _, kind := range keysOf(mapOf(entry), nil) {
+	for _, kind := range KeysOf(MapOf(entry), nil) {
 		if kind == "selector" {
 			continue
 		}
-		options := mapOf(entry)[kind]
+		options := MapOf(entry)[kind]
 		for _, p := range g.ofKind(kind, options) {
-			if values := get(options, "values"); values != nil {
+			if values := Get(options, "values"); values != nil {
 				p = merged(p, parameters{"values": g.fill(values, p)})
 			}
-			visit(get(options, "template"), yamledit.Path{templateKey}, func(at yamledit.Path, v any) {
-				if mapOf(v) == nil && text(v) != "" { // empty fields are required there, and override nothing
-					p = mapOf(at.With(p, v))
+			Visit(Get(options, "template"), yamledit.Path{templateKey}, func(at yamledit.Path, v any) {
+				if MapOf(v) == nil && Text(v) != "" { // empty fields are required there, and override nothing
+					p = MapOf(at.With(p, v))
 				}
 			})
-			if g.selects(get(entry, "selector"), p) {
+			if g.selects(Get(entry, "selector"), p) {
 				all = append(all, p)
 			}
 		}
@@ -101,21 +101,21 @@ func (g *generator) generate(entry any) (all []parameters) {
 }
 
 func (g *generator) ofKind(kind string, options any) (all []parameters) {
-	switch inner := list(options, "generators"); {
+	switch inner := List(options, "generators"); {
 	case kind == "list":
-		documents, err := yamledit.Read([]byte(word(options, "elementsYaml")))
+		documents, err := yamledit.Read([]byte(Word(options, "elementsYaml")))
 		if err != nil {
 			return g.notKnown("its elementsYaml: %w", err)
 		}
-		more, _ := first(documents).([]any)
-		for _, element := range slices.Concat(list(options, "elements"), more) {
-			all = append(all, mapOf(element))
+		more, _ := First(documents).([]any)
+		for _, element := range slices.Concat(List(options, "elements"), more) {
+			all = append(all, MapOf(element))
 		}
-	case kind == "git" && !g.elsewhere(word(options, "repoURL")):
+	case kind == "git" && !g.elsewhere(Word(options, "repoURL")):
 		return g.ofGit(options)
 	case kind == "matrix" && len(inner) == 2:
 		for _, a := range g.generate(inner[0]) {
-			second := mapOf(inner[1])
+			second := MapOf(inner[1])
 			for kind, options := range second { // values may use the parameters of their own generator
 				filled := g.fill(merged(options, parameters{"values": nil, "template": nil}), a)
 				second = merged(second, parameters{kind: filled})
@@ -131,7 +131,7 @@ func (g *generator) ofKind(kind string, options any) (all []parameters) {
 		for _, next := range inner[1:] {
 			for _, b := range g.generate(next) {
 				for i, a := range all {
-					if !slices.ContainsFunc(texts(list(options, "mergeKeys")), func(key string) bool { return flat(a)[key] != flat(b)[key] }) {
+					if !slices.ContainsFunc(Texts(List(options, "mergeKeys")), func(key string) bool { return flat(a)[key] != flat(b)[key] }) {
 						all[i] = merged(a, b)
 					}
 				}
@@ -149,14 +149,14 @@ func (g *generator) ofKind(kind string, options any) (all []parameters) {
 func (g *generator) ofGit(options any) (all []parameters) {
 	chosen := map[string]bool{}
 	for _, key := range []string{"directories", "files"} {
-		for _, entry := range list(options, key) {
-			pattern := filepath.Join(g.folder, word(entry, "path"))
+		for _, entry := range List(options, key) {
+			pattern := filepath.Join(g.Folder, Word(entry, "path"))
 			for _, path := range g.matching(pattern) {
-				matches, _ := filepath.Match(g.name(pattern), g.name(path)) // a bad pattern matches nothing
+				matches, _ := filepath.Match(g.Name(pattern), g.Name(path)) // a bad pattern matches nothing
 				if key == "files" && isFile(path) ||
-					key == "directories" && matches && exists(path) && !isFile(path) && !strings.HasPrefix(filepath.Base(path), ".") {
+					key == "directories" && matches && Exists(path) && !isFile(path) && !strings.HasPrefix(filepath.Base(path), ".") {
 					was, seen := chosen[path]
-					chosen[path] = (was || !seen) && get(entry, "exclude") != true
+					chosen[path] = (was || !seen) && Get(entry, "exclude") != true
 				}
 			}
 		}
@@ -167,16 +167,16 @@ func (g *generator) ofGit(options any) (all []parameters) {
 		}
 		contents := []any{nil}
 		if isFile(path) {
-			documents, err := g.edits.documents(g.real(path))
-			if contents[0] = first(documents); err != nil {
-				g.notKnown("%s: %w", g.name(path), err)
+			documents, err := g.edits.Documents(g.Real(path))
+			if contents[0] = First(documents); err != nil {
+				g.notKnown("%s: %w", g.Name(path), err)
 			}
 			if several, ok := contents[0].([]any); ok {
 				contents = several
 			}
 		}
 		for _, content := range contents {
-			all = append(all, merged(content, g.ofPath(path, word(options, "pathParamPrefix"))))
+			all = append(all, merged(content, g.ofPath(path, Word(options, "pathParamPrefix"))))
 		}
 	}
 	return all
@@ -187,7 +187,7 @@ func (g *generator) ofPath(path, prefix string) parameters {
 	if isFile(path) {
 		folder, file = filepath.Dir(path), filepath.Base(path)
 	}
-	name := filepath.ToSlash(g.name(folder))
+	name := filepath.ToSlash(g.Name(folder))
 	parts := parameters{"path": name, "segments": strings.Split(name, "/"), "basename": filepath.Base(name),
 		"basenameNormalized": normalized(filepath.Base(name)), "filename": file, "filenameNormalized": normalized(file)}
 	p := parameters{"path": parts}
@@ -208,8 +208,8 @@ func (g *generator) ofPath(path, prefix string) parameters {
 }
 
 var (
-	notInName = regexp.MustCompile(`[^a-z0-9.-]`)
-	action    = regexp.MustCompile(`(?s)\{\{.*?\}\}`)
+	notInName      = regexp.MustCompile(`[^a-z0-9.-]`)
+	TemplateAction = regexp.MustCompile(`(?s)\{\{.*?\}\}`)
 )
 
 func normalized(name string) string {
@@ -219,9 +219,9 @@ func normalized(name string) string {
 // flat has keys like "cluster.name".
 func flat(p parameters) labels.Set {
 	all := labels.Set{}
-	visit(p, nil, func(at yamledit.Path, v any) {
-		if mapOf(v) == nil {
-			all[strings.Join(texts(at), ".")] = text(v)
+	Visit(p, nil, func(at yamledit.Path, v any) {
+		if MapOf(v) == nil {
+			all[strings.Join(Texts(at), ".")] = Text(v)
 		}
 	})
 	return all
@@ -243,7 +243,7 @@ func (g *generator) selects(written any, p parameters) bool {
 
 // fill renders each string in v as a template.
 func (g *generator) fill(v any, p parameters) any {
-	visit(v, nil, func(at yamledit.Path, field any) {
+	Visit(v, nil, func(at yamledit.Path, field any) {
 		if written, ok := field.(string); ok && strings.Contains(written, "{{") {
 			v = at.With(v, g.fillText(written, p))
 		}
@@ -254,11 +254,11 @@ func (g *generator) fill(v any, p parameters) any {
 func (g *generator) fillText(written string, p parameters) string {
 	if !g.goTemplate {
 		known := flat(p)
-		return action.ReplaceAllStringFunc(written, func(tag string) string {
+		return TemplateAction.ReplaceAllStringFunc(written, func(tag string) string {
 			if value, ok := known[strings.TrimSpace(tag[2:len(tag)-2])]; ok {
 				return value
 			} else if g.doubt != nil {
-				return unknown
+				return Unknown
 			}
 			return tag
 		})
@@ -269,16 +269,16 @@ func (g *generator) fillText(written string, p parameters) string {
 	}
 	g.notKnown("%w", err)
 	whole := false
-	filled = action.ReplaceAllStringFunc(written, func(tag string) string {
+	filled = TemplateAction.ReplaceAllStringFunc(written, func(tag string) string {
 		filled, err := g.execute(tag, p)
 		if err != nil {
 			whole = whole || !errors.As(err, new(template.ExecError)) // a part of "if" or "range"
-			return unknown
+			return Unknown
 		}
 		return filled
 	})
 	if whole {
-		return written[:strings.Index(written, "{{")] + unknown
+		return written[:strings.Index(written, "{{")] + Unknown
 	}
 	return filled
 }
@@ -298,22 +298,4 @@ func (g *generator) execute(written string, p parameters) (string, error) {
 	var b strings.Builder
 	err := t.Execute(&b, p)
 	return b.String(), err
-}
-
-// setWays change a field of a generated Application: in a parameter that has its value, or in the template.
-func (s *search) setWays(e edits, c change) (ways []way) {
-	set := c.of.root.carrier
-	old := c.path.Get(c.of.value)
-	documents, _ := e.documents(c.of.at.file) // only the generator of files has one
-	visit(first(documents), nil, func(p yamledit.Path, v any) {
-		if old != nil && sameAmount(v, old) {
-			ways = append(ways, func() (edits, error) { return s.set(e, spot{file: c.of.at.file}, p, c.value) })
-		}
-	})
-	visit(get(set.value, "spec.generators"), yamledit.Keys("spec.generators"), func(p yamledit.Path, v any) {
-		if old != nil && sameAmount(v, old) {
-			ways = append(ways, s.fieldWay(e, set, p, c.value))
-		}
-	})
-	return append(ways, s.fieldWay(e, set, yamledit.Keys("spec.template").To(c.path...), c.value))
 }

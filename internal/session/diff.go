@@ -1,4 +1,4 @@
-package release
+package session
 
 import (
 	"context"
@@ -9,16 +9,16 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/apply"
 	"github.com/plimsoll/plimsoll/internal/apply/gitops"
-	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/render"
 )
 
-// Diff returns the patch that gives the manifests at source the values of the search that is saved at report. It is
+// diff returns the patch that gives the manifests at source the values of the search that is saved at report. It is
 // what "apply --to --dry-run" prints. Without a source that can be edited, the current folder is searched.
-func (c Config) Diff(ctx context.Context, source, report string, lookupEnv func(string) (string, bool),
-) (string, error) {
+func (s *session) diff(ctx context.Context, source, report string) (string, error) {
 	var diff strings.Builder
-	to := gitops.Config{SetFlags: c.SetFlags, DryRun: true, LookupEnv: lookupEnv, Out: &diff, Say: func(string) {}}
+	to := gitops.Config{SetFlags: s.Release.SetFlags, DryRun: true, LookupEnv: s.LookupEnv, Out: &diff,
+		Say: func(string) {}}
 	// A limit that stays has the room that the search measured, which may be less than apply's rule of thumb asks for.
 	to.Allow = []string{apply.AllowHeap}
 	if to.Path = source; source == "" || source == input.Stdin {
@@ -38,11 +38,11 @@ func (c Config) Diff(ctx context.Context, source, report string, lookupEnv func(
 // stands. It returns "" in a Git checkout, whose diffs begin at its top, and for a path outside the working folder.
 func folderOutsideGit(path string) string {
 	path, err := filepath.Abs(path)
-	if err != nil || sources.IsInCheckout(path) {
+	if err != nil || render.IsInCheckout(path) {
 		return ""
 	}
 	here, _ := os.Getwd() // without it, Rel fails
-	if folder, err := filepath.Rel(here, sources.RootOf(path)); err == nil && filepath.IsLocal(folder) {
+	if folder, err := filepath.Rel(here, render.RootOf(path)); err == nil && filepath.IsLocal(folder) {
 		return folder
 	}
 	return ""
