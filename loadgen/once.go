@@ -79,9 +79,6 @@ func runOnce(ctx context.Context, plan Plan) (Result, error) {
 	if plan.Volley {
 		return runVolley(ctx, plan, r)
 	}
-	if plan.PileUp > 0 {
-		return runPileUp(ctx, plan, r, usualPileUpPace())
-	}
 	for _, again := range []bool{false, true} {
 		answers, err := rehearse(ctx, plan, again)
 		if err != nil {

@@ -91,8 +91,6 @@ type Result struct {
 	Answers []Answer `json:"answers,omitempty"`
 	// Queue is nil unless the plan had a QueueStep.
 	Queue *QueueResult `json:"queue,omitempty"`
-	// PileUp is nil unless Plan.PileUp asked for one, and it began.
-	PileUp *PileUp `json:"pile_up,omitempty"`
 }
 
 // Remote is a generator on another machine.

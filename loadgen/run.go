@@ -46,9 +46,6 @@ type Plan struct {
 	Once bool
 	// Volley makes Once send each kind many times, some at the same time. The Result then has Kinds, and Answers only for what failed around them.
 	Volley bool
-	// PileUp makes Once stage requests that read, at most so many at once, and complete them together. The Result then
-	// has PileUp, and Answers only for what failed around it. Only for HTTP. 0: no pile-up.
-	PileUp int
 	// Queue is for traffic that has one.
 	Queue QueuePlan
 	// Part and Of share one schedule between several generators: this one sends hits Part, Part + Of, Part + 2·Of and so
@@ -88,9 +85,6 @@ func Run(ctx context.Context, plan Plan) (Result, error) {
 func runLoad(ctx context.Context, plan Plan, secrets *redact.Filter) (Result, error) {
 	if err := checkUsers(plan.Traffic); err != nil {
 		return Result{}, err
-	}
-	if err := checkPileUp(plan); err != nil {
-		return Result{}, fmt.Errorf("loadgen: %w", err)
 	}
 	if plan.Traffic.Queue != nil {
 		return runQueue(ctx, plan)

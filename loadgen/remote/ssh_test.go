@@ -373,22 +373,3 @@ func TestHostIsInterrupted(t *testing.T) {
 		t.Errorf("%d requests of %d that the server got, complete %v, invalid %q (%v)", r.Hits, len(got.at), r.Complete, r.Invalid, err)
 	}
 }
-
-// Of several hosts, only the first sends a pile-up. Its steps tell when the server had the hits.
-func TestPileUpFromHosts(t *testing.T) {
-	got := &arrivals{at: map[int]time.Time{}}
-	server := httptest.NewServer(got)
-	defer server.Close()
-	plan := planFor(server.URL)
-	plan.Once, plan.PileUp = true, 1
-	r, err := loadgen.RunTogether(t.Context(), plan, newHosts(t, nil, "a", "b").all, BeginAhead)
-	if err != nil || r.PileUp == nil || len(r.PileUp.Steps) != 1 || r.PileUp.Steps[0].Answered != 1 {
-		t.Fatalf("%+v: %v", r.PileUp, err)
-	}
-	got.Lock()
-	defer got.Unlock()
-	step, at, within := r.PileUp.Steps[0], got.at[1].Sub(r.Started), *r.Remote.ClockWithin
-	if len(got.at) != 2 || at < step.From-within || at > step.To+within { // the first hit timed its kind
-		t.Errorf("%d requests, the last after %v, in step %+v", len(got.at), at, step)
-	}
-}

@@ -38,7 +38,6 @@ type plan struct {
 	Streams     int                `json:"streams"`
 	Once        bool               `json:"once"`
 	Volley      bool               `json:"volley,omitempty"`
-	PileUp      int                `json:"pile_up,omitempty"`
 	Part        int                `json:"part"`
 	Of          int                `json:"of"`
 	Run         loadgen.RunID      `json:"run"`
@@ -78,28 +77,16 @@ func hidden(all []header) []scenarios.Variable {
 	})
 }
 
-// formatOf gives a plan with a pile-up a number of its own. A program that does not know the key would skip it, and
-// send one hit of each kind instead; builds from source may all have the same version.
-func formatOf(pileUp int) int {
-	if pileUp != 0 {
-		return pileUpFormat
-	}
-	return planFormat
-}
-
-const (
-	// planFormat is above Version, because a program that does not know visits would send their steps as single hits.
-	planFormat   = 3
-	pileUpFormat = 1000 + planFormat
-)
+// planFormat is above Version, because a program that does not know visits would send their steps as single hits.
+const planFormat = 3
 
 // EncodePlan returns p as bytes for the plimsoll of that version, with its secrets and the files it names readable. It
 // leaves out Begin, OnStart and OnSecond. The limit is 64 MiB.
 func EncodePlan(p loadgen.Plan, version string) ([]byte, error) {
 	out := plan{
-		Format: formatOf(p.PileUp), Plimsoll: version, Traffic: p.Traffic, Scenario: p.Scenario, Addresses: p.Addresses,
+		Format: planFormat, Plimsoll: version, Traffic: p.Traffic, Scenario: p.Scenario, Addresses: p.Addresses,
 		TightestSLO: p.TightestSLO, Closed: p.Closed, Connections: p.Connections, Streams: p.Streams, Once: p.Once, Volley: p.Volley, Grace: p.Grace, Finish: p.Finish,
-		Uncounted: p.Uncounted, Env: revealed(p.Traffic.Env), Part: p.Part, Of: p.Of, Run: p.Run, PileUp: p.PileUp,
+		Uncounted: p.Uncounted, Env: revealed(p.Traffic.Env), Part: p.Part, Of: p.Of, Run: p.Run,
 		OwnHosts: p.OwnHosts, Stagger: p.Stagger,
 	}
 	if q := p.Traffic.Queue; q != nil {
@@ -138,14 +125,14 @@ func DecodePlan(b []byte, version, dir string) (loadgen.Plan, error) {
 	if err != nil {
 		return loadgen.Plan{}, fmt.Errorf("decode the plan of the load: %w", err)
 	}
-	if in.Format != formatOf(in.PileUp) || in.Plimsoll != version {
+	if in.Format != planFormat || in.Plimsoll != version {
 		return loadgen.Plan{}, fmt.Errorf("the plan is of plimsoll %q (format %d), this is plimsoll %q (format %d): use the image of the same version",
 			in.Plimsoll, in.Format, version, planFormat)
 	}
 	p := loadgen.Plan{
 		Traffic: in.Traffic, Scenario: in.Scenario, Addresses: in.Addresses, TightestSLO: in.TightestSLO,
 		Closed: in.Closed, Connections: in.Connections, Streams: in.Streams, Once: in.Once, Volley: in.Volley, Grace: in.Grace, Finish: in.Finish,
-		Uncounted: in.Uncounted, Part: in.Part, Of: in.Of, Run: in.Run, PileUp: in.PileUp, OwnHosts: in.OwnHosts,
+		Uncounted: in.Uncounted, Part: in.Part, Of: in.Of, Run: in.Run, OwnHosts: in.OwnHosts,
 		Stagger: in.Stagger,
 	}
 	p.Traffic.Env = hidden(in.Env)

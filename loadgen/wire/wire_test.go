@@ -70,7 +70,6 @@ func examplePlan(t testing.TB) loadgen.Plan {
 		},
 		Addresses: []string{"10.0.0.1:80", "10.0.0.2:80"}, TightestSLO: 20 * time.Millisecond,
 		Closed: true, Connections: 3, Streams: 2, Once: true, Grace: 4 * time.Second, Part: 1, Of: 4, Run: loadgen.RunID{7},
-		PileUp: 16,
 	}
 }
 
@@ -111,19 +110,6 @@ func TestPlanOfAnotherVersionIsRefused(t *testing.T) {
 	}
 	if _, err := DecodePlan(b, "v2", t.TempDir()); err == nil || !strings.Contains(err.Error(), `"v1"`) || !strings.Contains(err.Error(), `"v2"`) {
 		t.Errorf("error %v names not both versions", err)
-	}
-}
-
-// A program that does not know the pile-up must not take its plan for an ordinary one.
-func TestPileUpHasAFormatOfItsOwn(t *testing.T) {
-	for pileUp, taken := range map[int]bool{0: true, 16: false} {
-		b, err := EncodePlan(loadgen.Plan{Once: true, PileUp: pileUp}, "v1")
-		if err != nil {
-			t.Fatal(err)
-		}
-		if in, err := readPlan(b); err != nil || (in.Format == planFormat) != taken {
-			t.Errorf("a pile-up of %d has format %d: %v", pileUp, in.Format, err)
-		}
 	}
 }
 
