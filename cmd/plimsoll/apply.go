@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"time"
 
@@ -78,7 +77,10 @@ Exit codes: 0 changed, or nothing to change · 1 the new Pods failed, and it was
 			if !wait {
 				timeout = 0
 			}
-			err = applyInCluster(c.Context(), a.request(config, yes), results.Reports[0], timeout)
+			r := a.request(config, yes)
+			err = incluster.Apply(c.Context(), incluster.Config{
+				Kubectl: r.Kubectl, Allow: r.Allow, Patience: timeout, Confirm: r.Confirm, Say: r.Tell.Notice,
+			}, results.Reports[0])
 			if errors.Is(err, incluster.ErrUndone) {
 				return errors.Join(judged(trial.Fail), err)
 			}
@@ -100,8 +102,4 @@ Exit codes: 0 changed, or nothing to change · 1 the new Pods failed, and it was
 	registerApplyTo(c.Flags(), &to)
 	registerKubectl(c.Flags(), &config)
 	return c
-}
-
-func applyInCluster(ctx context.Context, r cluster.Request, report string, patience time.Duration) error {
-	return incluster.Apply(ctx, incluster.Config{Kubectl: r.Kubectl, Allow: r.Allow, Patience: patience, Confirm: r.Confirm, Say: r.Tell.Notice}, report)
 }

@@ -70,17 +70,16 @@ about to run out, or production needs more than the test.`,
 	takeDocker(c, &config.Config)
 	takeRelease(c, &config.Config)
 	a.takeArguments(c, &o, &config.Config, arguments.TestMany)
-	before(c, func() error {
+	c.PreRunE = func(*cobra.Command, []string) error {
 		for _, rule := range failOn {
 			if config.FailOnTooLarge = true; rule != string(baseline.TooLarge) {
 				return usage(fmt.Errorf("--fail-on: %q given; allowed: %s", rule, baseline.TooLarge))
 			}
 		}
 		return nil
-	})
+	}
 	o.registerHeaders(c.Flags())
 	shortenHelp(c, "file", "path", "rate", "slo", "output", "max-time", "set-image", "baseline", "before", "with",
 		"dry-run", "yes")
-	a.oldClusterFlags(c, &config.Config)
 	return c
 }

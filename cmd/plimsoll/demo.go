@@ -12,9 +12,7 @@ import (
 )
 
 func (a *app) demoCommand() *cobra.Command {
-	var o sessionOptions
-	var config session.TuneConfig
-	c := &cobra.Command{
+	return &cobra.Command{
 		Use:   "demo",
 		Short: "Tune a bundled example service, in about five minutes",
 		Long: `Starts a small HTTP service on this machine, tests it under load, and ends with
@@ -26,21 +24,16 @@ It runs the scenarios.yaml at the top of Plimsoll's source code.`,
 		Example: `  plimsoll demo
   systemd-run --user --scope -p Delegate=yes plimsoll demo   real limits without root`,
 		Args: cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error { return a.demo(c.Context(), &o, &config) },
+		RunE: func(c *cobra.Command, _ []string) error { return a.demo(c.Context()) },
 	}
-	a.oldDemoFlags(c, &o, &config)
-	return c
 }
 
-func (a *app) demo(ctx context.Context, o *sessionOptions, config *session.TuneConfig) error {
-	if err := o.outputs.validate(); err != nil {
-		return err
-	}
-	if config.File == "" {
-		config.Text = example.Scenarios
-	}
+// demo tunes the bundled service with the bundled scenario file.
+func (a *app) demo(ctx context.Context) error {
+	var config session.TuneConfig
+	config.Text = example.Scenarios
 	a.resumeLine = "plimsoll demo" // it begins anew
-	return a.runSession(o, &config.Config, func(listen event.Listener) (*session.Result, error) {
-		return demo.Run(ctx, *config, a.ask, listen)
+	return a.runSession(&sessionOptions{}, &config.Config, func(listen event.Listener) (*session.Result, error) {
+		return demo.Run(ctx, config, a.ask, listen)
 	})
 }

@@ -69,28 +69,3 @@ func TestEarlierScenarioFilesOfManifestsAndVisitsAreValid(t *testing.T) {
 		}
 	}
 }
-
-// A team keeps its pipeline when it upgrades Plimsoll, so each command of a pipeline must still take its flags.
-func TestFlagsOfEarlierPipelinesAreTaken(t *testing.T) {
-	root := (&app{}).rootCommand()
-	calls := regexp.MustCompile(`(?m)^ +(?:run: |- )?\.plimsoll/plimsoll ([a-z]+) (.*)$`)
-	flags := regexp.MustCompile(` --([a-z-]+)`)
-	for _, name := range []string{"release-github", "release-gitlab", "weekly-github", "weekly-gitlab"} {
-		script := strings.ReplaceAll(string(earlier.Read(t, "d3d276e3/pipelines", name+".yml")), "\\\n", "")
-		found := calls.FindAllStringSubmatch(script, -1)
-		if len(found) < 3 {
-			t.Errorf("%s has only the commands %q", name, found)
-		}
-		for _, call := range found {
-			command, rest, err := root.Find(call[1:2])
-			if err != nil || len(rest) > 0 {
-				t.Fatalf("%s: plimsoll %s is gone", name, call[1])
-			}
-			for _, flag := range flags.FindAllStringSubmatch(" "+call[2], -1) {
-				if command.Flag(flag[1]) == nil {
-					t.Errorf("%s: plimsoll %s --%s is gone", name, call[1], flag[1])
-				}
-			}
-		}
-	}
-}

@@ -14,22 +14,8 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// wholeReleases have their flags, and the files of every command.
+// wholeReleases have the files of every command.
 var wholeReleases = []string{"a5042d0a", "1aff9347", "f89d3560"}
-
-func TestEarlierFlagsAreTaken(t *testing.T) {
-	root := (&app{}).rootCommand()
-	var flags []byte
-	for _, release := range append([]string{"1ce321eb", "aa55a5f1", "d3d276e3", "12e0d0f4"}, wholeReleases...) {
-		flags = append(flags, earlier.Read(t, release, "flags.txt")...)
-	}
-	for line := range strings.Lines(string(flags)) {
-		command, flag, _ := strings.Cut(strings.TrimSpace(line), " --")
-		if c, rest, err := root.Find(strings.Fields(command)); err != nil || len(rest) > 0 || c.Flag(flag) == nil {
-			t.Errorf("%s --%s is gone; keep it, and deprecate it", command, flag)
-		}
-	}
-}
 
 // eachRelease runs a test in an empty folder, for each of wholeReleases.
 func eachRelease(t *testing.T, test func(t *testing.T, release string)) {

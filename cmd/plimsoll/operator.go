@@ -66,12 +66,12 @@ The chart or deploy/operator.yaml starts it in the cluster: docs/operator.md.`,
 	f.StringVar(&template, "pod-template", "", "`file` with a Pod manifest that adds pull secrets, tolerations, labels or resources to Plimsoll's own Pods")
 	f.StringVar(&config.Listen, "listen", ":8080", "`address` that serves /metrics and the webhooks for rollout gates")
 	registerKubectl(f, &kubectl)
-	before(c, func() error {
+	c.PreRunE = func(*cobra.Command, []string) error {
 		if f.Changed("namespace") {
 			return usage(fmt.Errorf("-n would not keep the operator to a namespace; write --namespaces %s", *kubectl.Kubectl.Namespace))
 		}
 		return nil
-	})
+	}
 	return c
 }
 

@@ -43,8 +43,8 @@ func TestReferenceOfFlags(t *testing.T) {
 const (
 	referenceHead = "# Commands, flags and settings\n\n" +
 		"<!-- Written by cmd/plimsoll/reference_test.go. Change the help texts, and run: make golden -->\n\n" +
-		"`plimsoll COMMAND --help` adds examples and exit codes. See also [what each command is for](commands.md), and\n" +
-		"[the deprecated flags](upgrade.md#deprecated-flags-and-keys).\n\n## Commands\n" +
+		"`plimsoll COMMAND --help` adds examples and exit codes. See also [what each command is for](commands.md).\n" +
+		"\n## Commands\n" +
 		"Flags that several commands take, such as `--path` and `--live`, are under [Shared flags](#shared-flags).\n" +
 		"The help leaves out the flags that are marked as rare.\n" +
 		"Where a table shows `-o FORMAT` in capitals, you can repeat the flag, and save to a file with `-o FORMAT=FILE`.\n"

@@ -61,9 +61,6 @@ With -n, -l or -A and no workload, it learns the traffic of each workload there,
 	a.takeArguments(c, &o, &config.Config, arguments.TestMany)
 	shortenHelp(c, "file", "path", "rate", "slo", "output", "max-time", "all-namespaces", "resume",
 		"set-image", "with", "raise-only", "memory-limit", "dry-run", "yes")
-	a.oldApplyFlag(c, &config)
-	a.oldSearchFlags(c, &config)
-	a.oldClusterFlags(c, &config.Config)
 	return c
 }
 

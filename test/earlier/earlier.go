@@ -1,5 +1,5 @@
 // Package earlier has files that earlier versions of Plimsoll wrote, in a folder for each commit and run. Every later version must
-// open them whole (docs/upgrade.md). They are never rewritten; a release adds its own.
+// open them whole (docs/reference.md). They are never rewritten; a release adds its own.
 package earlier
 
 import (

@@ -32,21 +32,16 @@ var errTooBusy = errors.New("the machine is too busy for this load")
 
 // Run tunes the demo service in a cgroup, or else in a container engine. Without either, it tunes a model.
 func Run(ctx context.Context, c session.TuneConfig, ask session.Ask, listen event.Listener) (*session.Result, error) {
-	bundled := c.File == ""
-	busy := func(t trial.Trial) bool { return bundled && t.OnBusyMachine() }
-	if result, err := tuneGently(ctx, c, ask, listen, busy); !errors.Is(err, local.ErrNoCgroup) {
+	if result, err := tuneGently(ctx, c, ask, listen, trial.Trial.OnBusyMachine); !errors.Is(err, local.ErrNoCgroup) {
 		return result, err
 	}
-	why := local.ErrNoCgroup.Error()
-	if bundled {
-		c.ChangeWorkload = moveIntoEngine
-		result, err := tuneGently(ctx, c, ask, listen, busy)
-		if result != nil || ctx.Err() != nil || fault.KindOf(err) == fault.Restore {
-			return result, err
-		}
-		why += fmt.Sprint("\n  ", err)
+	c.ChangeWorkload = moveIntoEngine
+	result, err := tuneGently(ctx, c, ask, listen, trial.Trial.OnBusyMachine)
+	if result != nil || ctx.Err() != nil || fault.KindOf(err) == fault.Restore {
+		return result, err
 	}
-	listen.Notice("The demo service is simulated, because no limits can be set here:\n  " + why)
+	const text = "The demo service is simulated, because no limits can be set here:\n  %v\n  %v"
+	listen.Notice(fmt.Sprintf(text, local.ErrNoCgroup, err))
 	c.ChangeWorkload = simulate
 	return session.Tune(ctx, c, ask, listen)
 }
@@ -67,7 +62,8 @@ func tuneGently(ctx context.Context, c session.TuneConfig, ask session.Ask, list
 	if !errors.Is(err, errTooBusy) || fault.KindOf(err) == fault.Restore || ctx.Err() != nil {
 		return result, err
 	}
-	c.Rate, c.SLOs, c.Resume = gentleRate, gentleSLOs(), false
+	c.Rate = gentleRate
+	c.SLOs = gentleSLOs()
 	listen.Notice(fmt.Sprintf("The machine is busy, so the demo starts again with less load: %s, and %s", c.Rate, strings.Join(c.SLOs, ", ")))
 	return session.Tune(ctx, c, ask, listen)
 }

@@ -50,37 +50,6 @@ func kept(t *testing.T, what string, data []byte) {
 	t.Errorf("%s is in none of %v", what, paths)
 }
 
-func TestDeprecatedFlagsNameTheNewWay(t *testing.T) {
-	inEarlierFolder(t)
-	wholeHelp := map[string]string{"check": "check --help-all", "tune": "tune --help-all", "demo": "demo --help"}
-	for line, newWays := range map[string][]string{
-		"check -f scenarios.yaml --on-copy --in-place=false":                         {"--live", "--in-place is deprecated"},
-		"tune -f scenarios.yaml --on-copy --in-place --overwrite --start relaxed":    {"--live", "a folder of its own", "--start ample"},
-		"tune -f scenarios.yaml --apply":                                             {`"plimsoll apply"`},
-		"demo -f scenarios.yaml --max-trials 20 --max-time 20m --helm-path a -o csv": {`--file is deprecated: "plimsoll tune"`, "--output is"},
-	} {
-		got, help := typed(t, line), typed(t, wholeHelp[strings.Fields(line)[0]])
-		for _, newWay := range newWays {
-			if !strings.Contains(got.Err, newWay) || strings.Contains(got.Out, "deprecated") {
-				t.Errorf("%s: standard error, and no other, should say %q:\n%s", line, newWay, got.Err)
-			}
-		}
-		for _, flag := range []string{"--on-copy", "--in-place", "--overwrite", "--apply"} {
-			if strings.Contains(help.Out, flag) {
-				t.Errorf("%s: the help has %s", line, flag)
-			}
-		}
-	}
-	if got := typed(t, "demo --file scenarios.yaml --resume -o name"); got.Out != "simulated/web\n" {
-		t.Errorf("demo printed %q", got.Out)
-	}
-	for _, line := range []string{"tune --resume --overwrite", "check --on-copy --live", "tune --apply --coexistence suggested"} {
-		if got := plimsoll(t, nil, strings.Fields(line)...); got.Code != 2 || !strings.Contains(got.Err, "can't be combined") {
-			t.Errorf("%s: %+v", line, got)
-		}
-	}
-}
-
 func TestReportOfAnEarlierFolder(t *testing.T) {
 	inEarlierFolder(t, reportdir.LogName, reportdir.ReportName)
 	for line, want := range map[string]string{
