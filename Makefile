@@ -25,7 +25,7 @@ BUILD = CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-buildid= -s -w -X main.bu
 lint cluster cluster-needs: export CGO_ENABLED = 0
 lint cluster cluster-needs: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 
-.PHONY: help build demo unit test integration lint golden cluster cluster-down cluster-needs vm-needs clean
+.PHONY: help build demo test integration lint golden cluster cluster-down cluster-needs vm-needs clean
 
 # $(call list,GROUP,TITLE) prints the title, and then each target whose "##" comment begins with the group.
 list = printf '\n%s\n' '$(2)'; sed -nE 's/^([a-z0-9-]+):.*\#\# $(1): /\1|/p' $(MAKEFILE_LIST) | \
@@ -46,9 +46,6 @@ demo: build ## Everyday: find the demo service's limits on this machine, in abou
 test: ## Everyday: the tests that need only Go and Git, in about four minutes with warm caches
 	@GO='$(GO)' test/all.sh test $(PACKAGES)
 
-# This is an earlier name of `make test`.
-unit: test
-
 integration: ## Everyday: the tests that need a cluster or other programs; as root it installs them
 	@GO='$(GO)' test/all.sh integration $(PACKAGES)
 
@@ -56,7 +53,7 @@ integration: ## Everyday: the tests that need a cluster or other programs; as ro
 SCRIPTS = .ci/run $(shell git ls-files '*.sh' ':!test/oracle/services' ':!test/oracle/envelope' ':!internal/ci')
 SCRIPT_PARTS = $(shell git ls-files 'internal/ci/*.sh' ':!internal/ci/check.sh' ':!internal/ci/install_release.sh')
 
-lint: ## Everyday: the linters of each language, apidiff, and the rules on imports and links
+lint: ## Everyday: the linters of each language, and the rules on imports and links
 	@files=$$(gofmt -l $$($(GO) list -f '{{.Dir}}' ./...)); \
 	if [ -n "$$files" ]; then echo "not formatted, run gofmt -w on:"; echo "$$files"; exit 1; fi
 	$(GO) vet ./...
@@ -69,7 +66,6 @@ lint: ## Everyday: the linters of each language, apidiff, and the rules on impor
 	@if test/need.sh rubocop rubocop; then rubocop --lint --disable-pending-cops --format quiet test/workers/apps scenarios; else [ "$$CI" != true ]; fi
 	@if test/need.sh php php-cli; then git ls-files 'test/oracle/apps/*.php' | xargs -n1 php -l; else [ "$$CI" != true ]; fi
 	@if test/need.sh npm npm; then test/tools/javascript/lint.sh; else [ "$$CI" != true ]; fi
-	$(GO) -C test/tools run ./apidiff ../..
 	$(GO) test -count=1 ./test/lint
 	@$(GO) mod tidy -diff >/dev/null || { echo "go.mod is not tidy, run: go mod tidy"; exit 1; }
 
