@@ -9,7 +9,14 @@ import (
 const formatsHead = `
 ## Formats
 
-Plimsoll writes these versions, and [still reads the earlier ones](upgrade.md#what-is-promised).
+Plimsoll writes the versions below, and opens every file that an earlier release wrote. An older release may refuse a
+newer file. A format gets a new version when a key changes its name, type, unit or meaning, and the run log also gets
+one for a new type of record.
+
+Any release may add keys and values, so a script has to ignore those that it does not know. Wording and tables may
+change too, so a script should read the JSON. A script that follows the manual of the last release keeps working,
+unless [the changelog](../CHANGELOG.md) has an upgrade step for it. The Go packages and the hidden command "agent" may
+change at any time.
 
 |Stored data|Version|
 |---|---|
