@@ -14,7 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
-	"github.com/plimsoll/plimsoll/internal/session/cluster/load"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/load"
 )
 
 const (

@@ -46,6 +46,17 @@ type Client struct {
 	Owners map[string][]metav1.OwnerReference
 }
 
+// SetOwners sets the Owners of the Jobs in a namespace.
+func (c *Client) SetOwners(namespace string, owners ...metav1.OwnerReference) {
+	if c.Owners == nil {
+		c.Owners = map[string][]metav1.OwnerReference{}
+	}
+	c.Owners[namespace] = owners
+}
+
+// ConfigFlags name a cluster, a user and a namespace, as the flags of kubectl do.
+type ConfigFlags = genericclioptions.ConfigFlags
+
 // Flags are kubectl's. Without them and a kubeconfig, New uses its own Pod's account.
 func Flags() *genericclioptions.ConfigFlags { return genericclioptions.NewConfigFlags(true) }
 

@@ -41,3 +41,9 @@ func RefusedByPolicy(err error) bool {
 	}
 	return apierrors.IsForbidden(err) && !MayNotCreate(err) && !OverQuota(err) || apierrors.IsBadRequest(err) || apierrors.IsInvalid(err)
 }
+
+// NotFound reports whether the API server has said that an object does not exist.
+func NotFound(err error) bool { return apierrors.IsNotFound(err) }
+
+// Forbidden reports whether the API server has refused a call, for whatever reason.
+func Forbidden(err error) bool { return apierrors.IsForbidden(err) }

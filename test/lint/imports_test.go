@@ -28,7 +28,7 @@ var mayImport = map[string][]string{
 	"apply/incluster": {"sizing/runtimes", "display/units", "fault", "display/document", "display/shell",
 		"owners", "trial", "kubernetes", "kubernetes/objects", "kubernetes/snapshot", "workload/kube", "reports",
 		"workload/kube/copies", "workload/kube/deployed"},
-	"session/cluster/load": {"fault", "scenarios", "loadgen", "kubernetes", "kubernetes/agent", "session/runner"}, // no workload: one load may serve several
+	"workload/kube/load":   {"fault", "scenarios", "loadgen", "kubernetes", "kubernetes/agent", "session/runner"}, // no workload: one load may serve several
 	"yamledit":             {"input"},
 	"apply/gitops/sources": {"autoscaling", "render", "sizing/runtimes", "trial", "yamledit"},
 	"input/recorded":       {"input", "scenarios", "display/units"},
@@ -69,7 +69,7 @@ var mayImport = map[string][]string{
 	"process/places":        {"process/proc", "scenarios", "trial"},
 	"kubernetes/sidecar":    {"process/proc", "process", "scenarios", "trial", "observer", "observer/cgroup", "observer/connections"},
 	"kubernetes":            {"process/proc", "scenarios", "fault", "display/shell", "sizing/runtimes"},
-	"kubernetes/agent":      {"kubernetes/fence", "kubernetes/objects", "kubernetes/manifest", "kubernetes/sidecar", "remoteload", "remoteload/clock", "scenarios", "trial", "observer", "observer/kube", "observer/connections", "loadgen", "loadgen/wire", "loadgen/remote"},
+	"kubernetes/agent":      {"deploy", "kubernetes/fence", "kubernetes/manifest", "kubernetes/objects", "kubernetes/sidecar", "kubernetes/snapshot", "loadgen", "loadgen/remote", "loadgen/wire", "observer", "observer/connections", "observer/kube", "remoteload", "remoteload/clock", "scenarios", "trial"},
 	"kubernetes/fence":      {},
 	"kubernetes/manifest":   {"input"},
 	"kubernetes/snapshot":   {"kubernetes/manifest", "scenarios", "trial", "autoscaling"},
@@ -98,24 +98,25 @@ var mayImport = map[string][]string{
 	"session/testbed": {"autoscaling", "display/units", "fault", "loadgen", "observer", "production/prometheus",
 		"queue/brokers", "scenarios", "session/cluster", "session/event", "session/evidence", "session/runner",
 		"session/subject", "sizing/policy", "sizing/runtimes", "store/runlog", "trial", "tuner", "workload",
-		"workload/container", "workload/container/compose", "workload/external", "workload/local", "workload/sim"},
-	"session/subject": {"display/redact", "display/shell", "fault", "input", "kubernetes", "loadgen",
-		"production", "production/live", "production/prometheus", "scenarios", "session/cluster",
-		"session/cluster/counters", "session/event", "session/evidence", "session/learn", "session/release",
-		"session/survey", "sizing/choices", "sizing/policy", "store/newfile", "store/reportdir", "trial",
-		"sizing/baseline", "workload/container", "workload/container/compose", "workload/kube/deployed"},
+		"workload/container", "workload/container/compose", "workload/external", "workload/kube/nodes",
+		"workload/local", "workload/sim"},
+	"session/subject": {"display/redact", "display/shell", "fault", "input", "kubernetes", "loadgen", "production",
+		"production/live", "production/prometheus", "scenarios", "session/cluster", "session/event",
+		"session/evidence", "session/learn", "session/release", "session/survey", "sizing/baseline",
+		"sizing/choices", "sizing/policy", "store/newfile", "store/reportdir", "trial", "workload/container",
+		"workload/container/compose", "workload/kube/counters", "workload/kube/deployed"},
 	"sizing/choices": {"display/shell", "scenarios"},
 	"session/pipeline": {"ci", "display/shell", "fault", "input", "kubernetes", "kubernetes/image", "scenarios",
 		"session/cluster", "session/release", "session/subject", "workload/kube/deployed"},
 	"session/evidence": {"autoscaling", "display/units", "fault", "production", "production/live",
 		"production/prometheus", "production/traffic", "scenarios", "session/cluster", "session/event",
-		"session/survey", "sizing/policy", "store/runlog", "trial",
-		"workload/kube/deployed"},
+		"session/survey", "sizing/policy", "store/runlog", "trial", "workload/kube/deployed",
+		"workload/kube/monitoring"},
 	"session/learn": {"display/redact", "display/units", "fault", "input", "production", "production/traffic",
 		"reports", "scenarios", "session/event", "session/evidence", "store/newfile", "trial"},
 	"session/verify": {"display/redact", "display/units", "fault", "kubernetes", "production", "reports",
-		"scenarios", "session/cluster", "session/event", "session/evidence", "session/subject", "sizing/policy",
-		"store/reportdir", "trial", "workload/kube/deployed"},
+		"scenarios", "session/event", "session/evidence", "session/subject", "sizing/policy", "store/reportdir",
+		"trial", "workload/kube/deployed", "workload/kube/serving"},
 	"store/newfile": {"fault"},
 	"session/release": {"render", "display/shell", "fault", "input",
 		"kubernetes", "kubernetes/manifest", "kubernetes/objects", "kubernetes/snapshot", "scenarios",
@@ -136,16 +137,26 @@ var mayImport = map[string][]string{
 		"process/places", "fault", "scenarios", "trial", "sizing/runtimes", "observer", "kubernetes",
 		"kubernetes/objects", "workload/kube/deployed"},
 	"render": {"autoscaling", "fault", "input", "scenarios", "trial", "yamledit"},
+	"workload/kube/counters": {"fault", "kubernetes", "kubernetes/agent", "kubernetes/preflight",
+		"kubernetes/sidecar", "observer", "observer/kube", "production/prometheus", "scenarios", "session/runner",
+		"trial", "workload/kube/copies"},
+	"workload/kube/monitoring": {"kubernetes", "production/prometheus"},
+	"workload/kube/nodes": {"autoscaling", "kubernetes", "kubernetes/agent", "kubernetes/snapshot", "trial",
+		"workload/kube/deployed"},
+	"workload/kube/serving": {"display/shell", "fault", "kubernetes", "kubernetes/snapshot", "production",
+		"production/traffic", "scenarios", "sizing/runtimes", "trial", "workload/kube/deployed",
+		"workload/kube/nodes"},
 	"session/survey": {"owners", "sizing/choices", "fault", "scenarios", "trial",
 		"autoscaling", "kubernetes", "kubernetes/scan",
 		"kubernetes/snapshot", "workload/kube", "production", "production/live", "sizing/policy", "sizing/ranking",
 		"sizing/runtimes", "autoscaling/replay",
 		"workload/kube/deployed"},
-	"session/cluster": {"workload/group", "kubernetes/sidecar", "deploy", "fault", "input", "kubernetes/image", "scenarios", "display/units", "trial", "tuner", "autoscaling", "sizing/runtimes", "observer", "observer/kube", "loadgen",
-		"workload/kube", "kubernetes", "kubernetes/agent", "kubernetes/manifest", "kubernetes/preflight", "kubernetes/snapshot", "production", "production/live", "production/traffic", "production/prometheus", "store/reportdir", "reports",
-		"session/event", "session/runner", "display/shell", "session/cluster/counters", "session/cluster/load",
-		"workload", "display/redact",
-		"workload/kube/copies", "workload/kube/deployed"},
+	"session/cluster": {"autoscaling", "display/redact", "display/shell", "display/units", "fault", "input",
+		"kubernetes", "kubernetes/agent", "kubernetes/image", "kubernetes/preflight", "kubernetes/sidecar",
+		"kubernetes/snapshot", "loadgen", "observer", "observer/kube", "production/live", "production/prometheus",
+		"production/traffic", "reports", "scenarios", "session/event", "session/runner", "sizing/runtimes", "trial",
+		"tuner", "workload", "workload/group", "workload/kube", "workload/kube/copies", "workload/kube/counters",
+		"workload/kube/deployed", "workload/kube/load", "workload/kube/nodes", "workload/kube/serving"},
 	"session/fleet": {"apply", "display/redact", "display/shell", "display/units", "fault", "input",
 		"kubernetes", "kubernetes/scan", "owners", "production/traffic", "reports", "scenarios", "session/cluster",
 		"session/event", "session/evidence", "session/learn", "session/subject", "session/survey",
@@ -158,7 +169,7 @@ var mayImport = map[string][]string{
 	"operator/pod": {"display/redact", "fault", "scenarios", "display/units", "trial", "kubernetes",
 		"render", "apply/gitops", "store/reportdir", "reports", "session", "session/cluster",
 		"session/event", "session/subject",
-		"operator/api", "operator/policy", "operator/archive", "session/cluster/load", "sizing/baseline", "loadgen",
+		"operator/api", "operator/policy", "operator/archive", "workload/kube/load", "sizing/baseline", "loadgen",
 		"workload/kube/copies", "workload/kube/deployed"},
 	"session/event": {"trial", "autoscaling", "store/runlog", "reports", "session/runner"},
 	"session/runner": {"fault", "workload/group", "display/redact", "scenarios", "trial", "trial/metric",
@@ -234,6 +245,21 @@ func TestImports(t *testing.T) {
 				if strings.Contains(name, ".") {
 					t.Errorf("%s imports %s: the tuner needs only the standard library", f.path, name)
 				}
+			}
+		}
+	}
+}
+
+// TestARunKnowsNoKubernetesTypes keeps the flow of a run apart from what Plimsoll knows about Kubernetes.
+func TestARunKnowsNoKubernetesTypes(t *testing.T) {
+	for _, f := range sources(t) {
+		if f.test || (f.dir != "session/cluster" && !inside(f.dir, "session/cluster")) {
+			continue
+		}
+		_, others := f.imports()
+		for _, name := range others {
+			if strings.Contains(name, "k8s.io/") {
+				t.Errorf("%s imports %s: move that code to internal/workload/kube or internal/kubernetes", f.path, name)
 			}
 		}
 	}

@@ -69,8 +69,8 @@ func WhyNoAccount(ctx context.Context, c *kubernetes.Client, namespace, name str
 	return err.Error()
 }
 
-// AccountManifests are the ServiceAccounts of reader and guard in a namespace, with their bindings. roles are the ClusterRoles that these name.
-func AccountManifests(namespace string) (manifests string, roles []string) {
+// accountManifests are the ServiceAccounts of reader and guard in a namespace, with their bindings. roles are the ClusterRoles that these name.
+func accountManifests(namespace string) (manifests string, roles []string) {
 	reader, guard := readerAccount(), guardAccount()
 	return reader.manifests(namespace) + guard.manifests(namespace), []string{reader.role, guard.role}
 }

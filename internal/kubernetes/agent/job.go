@@ -18,7 +18,6 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/sleep"
 )
 
@@ -29,8 +28,8 @@ const (
 	istioInject    = "sidecar.istio.io/inject"
 )
 
-// LabelNamespace names that of a Job's workload: loads of several namespaces may run in one. Jobs of earlier versions lack it.
-const LabelNamespace = "plimsoll.dev/namespace"
+// labelNamespace names that of a Job's workload: loads of several namespaces may run in one. Jobs of earlier versions lack it.
+const labelNamespace = "plimsoll.dev/namespace"
 
 // StartWithin is the default: a cluster takes a minute or two to add a node.
 const StartWithin = 5 * time.Minute
@@ -295,26 +294,4 @@ func (j *agentJob) refused(ctx context.Context, spec corev1.PodSpec) error {
 		return nil
 	}
 	return err
-}
-
-// RemoveJobs deletes the Jobs of a dead run, which would go on until their deadline. It spares the DeadlineJob of run, and a
-// guard, which ends by itself.
-func RemoveJobs(ctx context.Context, c *kubernetes.Client, namespace string, labels map[string]string, run string) error {
-	all := maps.Clone(labels)
-	all[labelManaged] = kubernetes.FieldManager
-	delete(all, LabelNamespace)
-	selector := fields.Set(all).String() + "," + labelComponent + "!=" + guard + "," + labelRun + "!=" + run
-	jobs, err := objects.ListSome(ctx, c.Typed.BatchV1().Jobs(namespace).List, selector)
-	if err != nil {
-		return fmt.Errorf("look for the Jobs of an earlier run in namespace %s: %w", namespace, err)
-	}
-	var problems []error
-	for _, job := range jobs.Items {
-		if of := job.Labels[LabelNamespace]; of != "" && of != labels[LabelNamespace] {
-			continue
-		}
-		earlier := &agentJob{client: c, namespace: namespace, name: job.Name}
-		problems = append(problems, earlier.remove())
-	}
-	return errors.Join(problems...)
 }

@@ -20,9 +20,9 @@ func TestRemoveJobsSparesTheLiving(t *testing.T) {
 		return &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: "loads", Name: name, Labels: labels}}
 	}
 	c := &kubernetes.Client{Typed: fake.NewSimpleClientset(
-		job("dead", "deadline", LabelNamespace, "staging", labelRun, "A"), job("earlier-version", "load"),
-		job("guard", guard), job("mine", "deadline", LabelNamespace, "staging", labelRun, "B"), job("namesake", "deadline", LabelNamespace, "prod", labelRun, "C"))}
-	if err := RemoveJobs(t.Context(), c, "loads", map[string]string{"workload": "web", LabelNamespace: "staging"}, "B"); err != nil {
+		job("dead", "deadline", labelNamespace, "staging", labelRun, "A"), job("earlier-version", "load"),
+		job("guard", guard), job("mine", "deadline", labelNamespace, "staging", labelRun, "B"), job("namesake", "deadline", labelNamespace, "prod", labelRun, "C"))}
+	if err := RemoveJobs(t.Context(), c, "loads", map[string]string{"workload": "web", labelNamespace: "staging"}, "B"); err != nil {
 		t.Fatal(err)
 	}
 	list, err := c.Typed.BatchV1().Jobs("loads").List(t.Context(), metav1.ListOptions{})

@@ -121,3 +121,6 @@ func (t PodTemplate) Merge(pod corev1.PodTemplateSpec) (corev1.PodTemplateSpec, 
 	}
 	return merged, nil
 }
+
+// YAML returns the template as a user would write it.
+func (t PodTemplate) YAML() ([]byte, error) { return yaml.JSONToYAML(t) }

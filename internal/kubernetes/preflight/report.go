@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 )
 
@@ -18,6 +20,15 @@ type Question struct {
 	LoadNamespace  string // empty: Namespace
 	ReaderAccount  string // the ServiceAccount of the reader's Pod
 	Now            time.Time
+}
+
+// SetObject narrows the question to an object such as deploy/web, if the cluster knows that kind.
+func (q *Question) SetObject(client *kubernetes.Client, object string) {
+	if kind, name, named := strings.Cut(object, "/"); named {
+		if resource, err := client.Mapper.ResourceFor(schema.GroupVersionResource{Resource: kind}); err == nil {
+			q.Resource, q.Name = resource.Resource, name
+		}
+	}
 }
 
 type Report struct {

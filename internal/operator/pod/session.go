@@ -16,9 +16,9 @@ import (
 	"github.com/plimsoll/plimsoll/internal/operator/policy"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
-	"github.com/plimsoll/plimsoll/internal/session/cluster/load"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/load"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 

@@ -4,10 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
-
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
@@ -33,12 +30,8 @@ func readPodTemplate(path string) (agent.PodTemplate, error) {
 	return template, nil
 }
 
-// labelWorkload names the workload of a Job.
-const labelWorkload = "plimsoll.dev/workload"
-
 func agentLabels(t deployed.Target) map[string]string {
-	name := t.Short + "-" + t.Object
-	return map[string]string{labelWorkload: strings.TrimRight(name[:min(len(name), 63)], "-."), agent.LabelNamespace: t.Namespace}
+	return agent.Labels(t.Namespace, t.Short+"-"+t.Object)
 }
 
 // noRun is the name of no run.
@@ -52,7 +45,7 @@ func (c Config) removeAgents(
 	if c.Load.In(t.Namespace) != t.Namespace {
 		err = errors.Join(err, agent.RemoveJobs(ctx, client, c.Load.In(t.Namespace), agentLabels(t), run))
 	}
-	if apierrors.IsForbidden(err) {
+	if kubernetes.Forbidden(err) {
 		say("the Jobs of an earlier run, if there are any, end by themselves: " + err.Error())
 		return nil
 	}

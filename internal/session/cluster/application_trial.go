@@ -50,7 +50,7 @@ func (a *Application) runOnce(ctx context.Context, step trial.Step) (trial.Obser
 			b.onCopy().checkReached(&own)
 			o.Invalid, o.Notes = own.Invalid, own.Notes
 		}
-		b.Nodes.add(ctx, &trial.Observation{Containers: rest[:len(own.Containers)]})
+		b.Nodes.Add(ctx, &trial.Observation{Containers: rest[:len(own.Containers)]})
 		rest = rest[len(own.Containers):]
 		if o.Fresh && m.Start.Ready {
 			o.Startups[m.Name] = m.Start.Took

@@ -8,7 +8,8 @@
 //	fence.go     the proof that a test with its own dependencies reaches nothing else
 //	trial.go     one trial, under the alarms of alarms.go; evictions.go repeats it if a Pod is evicted
 //
-// application.go does the same for copies of several workloads. counters/ reads what the Pods use, and load/ sends the hits.
+// application.go does the same for copies of several workloads. What the run knows about Kubernetes is in
+// workload/kube: there, counters/ reads what the Pods use, and load/ sends the hits.
 package cluster
 
 import (
@@ -25,6 +26,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/nodes"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -84,7 +86,7 @@ type Testbed struct {
 	Snapshot *autoscaling.Snapshot
 	// Warnings and Notes say what the result will lack. Only warnings have a remedy.
 	Warnings, Notes []string
-	Nodes           *Nodes
+	Nodes           *nodes.Nodes
 	// Configured are the sizes of caches and tmpfs in its settings.
 	Configured []trial.LiveUse
 	// SharesNothing is true if the copy runs behind a proven fence, or if its settings name only Pods of the test.
@@ -140,7 +142,7 @@ func (i inspection) begin(ctx context.Context, plan kube.Plan) (_ *Testbed, err 
 	if s, err := i.readSnapshot(ctx); err != nil {
 		i.Tell.Notice("autoscalers, budgets and quotas are not checked: " + err.Error())
 	} else {
-		b.Snapshot, b.Nodes.candidates = &s, s.Nodes
+		b.Snapshot, b.Nodes.Candidates = &s, s.Nodes
 	}
 	b.takeover = i.takeover(b.instruments)
 	if err := b.takeover.begin(ctx); err != nil {

@@ -9,21 +9,19 @@ import (
 	"strings"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/validate/content"
-	"k8s.io/cli-runtime/pkg/genericclioptions"
-
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
-	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
-	"github.com/plimsoll/plimsoll/internal/session/cluster/load"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/counters"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/load"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/nodes"
 )
 
 // Config says how a run uses a cluster. The zero value tests a copy, in the cluster that kubectl would use.
 type Config struct {
 	// Kubectl names the cluster and the namespace; nil: as the kubeconfig does.
-	Kubectl *genericclioptions.ConfigFlags
+	Kubectl *kubernetes.ConfigFlags
 	// InNamespace, unless it is empty, replaces the namespace that Kubectl names.
 	InNamespace string
 	// DryRun lets the cluster check the first changes, and stops.
@@ -69,7 +67,7 @@ func (c Config) restoreTimeout() time.Duration {
 	return cmp.Or(c.RestoreTimeout, DefaultRestoreTimeout)
 }
 
-func (c Config) kubectl() *genericclioptions.ConfigFlags {
+func (c Config) kubectl() *kubernetes.ConfigFlags {
 	return cmp.Or(c.Kubectl, kubernetes.Flags())
 }
 
@@ -166,7 +164,7 @@ func (c Config) validateNodeSelector() error {
 		return errors.New("--node-selector places a copy, and --live makes none; leave out one of them")
 	}
 	for key, value := range c.NodeSelector {
-		if wrong := append(content.IsLabelKey(key), content.IsLabelValue(value)...); len(wrong) > 0 {
+		if !nodes.IsLabel(key, value) {
 			return fmt.Errorf("--node-selector: %q is not a node label; write it like node.kubernetes.io/instance-type=m7i.large", key+"="+value)
 		}
 	}

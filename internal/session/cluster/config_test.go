@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
-	"github.com/plimsoll/plimsoll/internal/session/cluster/load"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/load"
 )
 
 func TestValidate(t *testing.T) {

@@ -7,13 +7,12 @@ import (
 	"fmt"
 	"net/url"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/serving"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -69,7 +68,7 @@ func (c Config) Lacks(ctx context.Context, w scenarios.Workload) bool {
 	if err == nil {
 		_, err = client.Workload(ctx, w.Namespace, w.Object)
 	}
-	return apierrors.IsNotFound(err)
+	return kubernetes.NotFound(err)
 }
 
 // Describe reads what a scenario file needs from an object, such as deploy/web.
@@ -88,6 +87,19 @@ func (c Config) DescribeWorker(ctx context.Context, object, kind string) (w scen
 		w, g, err = deployed.Describe(ctx, client, target, kind, c.Next)
 	}
 	return w, g, err
+}
+
+// ReadDeployed reads the object of a scenario file.
+func (c Config) ReadDeployed(ctx context.Context, w scenarios.Workload) (d serving.Deployed, err error) {
+	client, err := c.connectTo(ctx, "the scenario file", w.Namespace)
+	if err != nil {
+		return d, err
+	}
+	t, err := deployed.ParseTarget(cmp.Or(w.Namespace, client.Namespace), w.Object)
+	if err != nil {
+		return d, err
+	}
+	return serving.Read(ctx, client, t)
 }
 
 // connection is a request with its cluster. It never changes during a run.

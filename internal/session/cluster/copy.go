@@ -6,10 +6,10 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
-	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/counters"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -83,7 +83,8 @@ func (s *copied) open(ctx context.Context, options kube.Options, c *counters.Cou
 		return nil, err
 	}
 	s.workload.OnNodes(s.NodeSelector)
-	if err := s.uncopyable(s.workload.Original(), s.workload.Pod(), s.workload.LiveClaims(ctx)...); err != nil {
+	risks := copies.RisksOf(s.workload.Pod(), s.workload.LiveClaims(ctx)...)
+	if err := s.uncopyable(s.workload.Original(), risks); err != nil {
 		return nil, err
 	}
 	if s.fence = s.planFence(ctx); !s.fence.stands() {
@@ -91,7 +92,7 @@ func (s *copied) open(ctx context.Context, options kube.Options, c *counters.Cou
 			return nil, err
 		}
 	}
-	if err := s.checkOwnImage(s.workload.Pod().Spec); err != nil {
+	if err := s.checkOwnImage(); err != nil {
 		return nil, err
 	}
 	if err := s.checkIsolated(); err != nil {

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/counters"
 	"github.com/plimsoll/plimsoll/trial"
 )
 

@@ -4,12 +4,10 @@ import (
 	"context"
 	"strings"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
-	"github.com/plimsoll/plimsoll/internal/session/cluster/load"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/load"
 )
 
 // expiring is the lifecycle of a copy. Its Lease owns all that the run makes and has a deadline, so the cluster itself cleans up
@@ -32,7 +30,7 @@ func (e expiring) Reserve(ctx context.Context) error {
 	if err := e.Copy.Reserve(ctx); err != nil {
 		return err
 	}
-	r.client.Owners = map[string][]metav1.OwnerReference{r.namespace: e.Owner()}
+	r.client.SetOwners(r.namespace, e.Owner()...)
 	if r.NoGuard || e.load == nil {
 		return nil
 	}
@@ -52,7 +50,7 @@ func (e expiring) reserveLoad(ctx context.Context, namespace string) (*kubernete
 	}
 	lease, err := deadline.Acquire(ctx, e.run.client, namespace, "plimsoll-load-"+strings.ToLower(e.Run()), e.Run(), nil)
 	if err == nil {
-		e.run.client.Owners[namespace] = []metav1.OwnerReference{lease.Owner()}
+		e.run.client.SetOwners(namespace, lease.Owner())
 	}
 	return lease, err
 }

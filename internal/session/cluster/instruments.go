@@ -7,11 +7,12 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
-	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
-	"github.com/plimsoll/plimsoll/internal/session/cluster/load"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/counters"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/load"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/nodes"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -58,6 +59,17 @@ func (i inspection) openInstruments() (instruments, error) {
 	}
 	return tools, i.counters.Open(counters.Pods{Prefixes: []string{w.Original().PodPrefix(), w.Target().PodPrefix()}, Live: w.Live,
 		Labels: labels, AtMost: tools.podsLiveFor, Slow: slow})
+}
+
+// nodes returns what keeps track of the nodes under the trials.
+func (i inspection) nodes() *nodes.Nodes {
+	var processor *agent.ProcessorJob
+	if i.makesPods() {
+		processor = &agent.ProcessorJob{Client: i.client, Namespace: i.namespace, Image: i.image(),
+			Labels: agentLabels(i.workload.Target()), Template: i.template,
+			Tolerations: i.workload.Template().Spec.Tolerations}
+	}
+	return nodes.New(i.client, i.workload, i.ownNodes, processor, i.Tell.Notice)
 }
 
 // rehearse tries all that a trial needs on the Pods as they are, before any change.

@@ -12,11 +12,11 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
-	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/counters"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -84,7 +84,7 @@ func (j *Job) inspect(ctx context.Context, c connection, file scenarios.File) (e
 	if why := kubernetes.Uncopied(w.Pod()); why != "" {
 		return fault.BadInput(fmt.Errorf("a copy of %s would not work: %s; change that with workload.copy_patch", w.Original(), why))
 	}
-	if err := c.uncopyable(w.Original(), w.Pod(), w.LiveClaims(ctx)...); err != nil {
+	if err := c.uncopyable(w.Original(), copies.RisksOf(w.Pod(), w.LiveClaims(ctx)...)); err != nil {
 		return err
 	}
 	config := counters.Config{Client: c.client, Namespace: c.namespace, Image: c.image(), Template: c.template}

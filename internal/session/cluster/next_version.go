@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	core "k8s.io/api/core/v1"
-
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
@@ -103,17 +101,18 @@ func (b *Testbed) ReplacedImages() map[string]string { return b.workload.Replace
 
 // checkOwnImage refuses an --image that is one of the application's images, and warns of any other that is not named
 // after Plimsoll. The run would fail only when the container runtime finds no plimsoll in that image.
-func (r Request) checkOwnImage(pod core.PodSpec) error {
-	if r.Image == "" || strings.Contains(strings.ToLower(r.Image), "plimsoll") {
+func (s *copied) checkOwnImage() error {
+	if s.Image == "" || strings.Contains(strings.ToLower(s.Image), "plimsoll") {
 		return nil
 	}
 	const text = "--image names Plimsoll's own image, which sends the load. " +
 		"To test another image of the application, use --set-image %s=%s"
+	pod := s.workload.Pod().Spec
 	for _, c := range slices.Concat(pod.Containers, pod.InitContainers) {
-		if path.Base(deployed.WithoutTag(c.Image)) == path.Base(deployed.WithoutTag(r.Image)) {
-			return fault.BadInput(fmt.Errorf(text, c.Name, r.Image))
+		if path.Base(deployed.WithoutTag(c.Image)) == path.Base(deployed.WithoutTag(s.Image)) {
+			return fault.BadInput(fmt.Errorf(text, c.Name, s.Image))
 		}
 	}
-	r.Tell.Notice("warning: " + fmt.Sprintf(text, "CONTAINER", r.Image))
+	s.Tell.Notice("warning: " + fmt.Sprintf(text, "CONTAINER", s.Image))
 	return nil
 }

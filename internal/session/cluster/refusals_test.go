@@ -9,6 +9,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
@@ -56,7 +57,8 @@ func TestRefusal(t *testing.T) {
 }
 
 func TestUncopyable(t *testing.T) {
-	err := Request{}.uncopyable(deployed.Target{}, corev1.PodTemplateSpec{Spec: corev1.PodSpec{HostNetwork: true}})
+	risks := copies.RisksOf(corev1.PodTemplateSpec{Spec: corev1.PodSpec{HostNetwork: true}})
+	err := Request{}.uncopyable(deployed.Target{}, risks)
 	if fault.KindOf(err) != fault.Input || !strings.Contains(fault.Message(err), "--live") {
 		t.Errorf("%v, want bad input with --live as its remedy", err)
 	}
@@ -90,12 +92,13 @@ func TestCopyIsIsolated(t *testing.T) {
 	} {
 		said := ""
 		r := Request{Tell: func(e event.Event) error { said += e.(event.Notice).Text; return nil }}
-		err := r.uncopyable(deployed.Target{}, corev1.PodTemplateSpec{Spec: c.spec}, "live")
+		risks := copies.RisksOf(corev1.PodTemplateSpec{Spec: c.spec}, "live")
+		err := r.uncopyable(deployed.Target{}, risks)
 		if (err == nil) != (c.needs == "") || err != nil && (!strings.HasSuffix(fault.Message(err), "--allow "+c.needs) || strings.Contains(fault.Message(err), "FAKE")) {
 			t.Errorf("%s: %v, want it to need %q", name, err, c.needs)
 		}
 		r.Allow = []string{c.needs}
-		if err := r.uncopyable(deployed.Target{}, corev1.PodTemplateSpec{Spec: c.spec}, "live"); err != nil ||
+		if err := r.uncopyable(deployed.Target{}, risks); err != nil ||
 			(said == "") != (c.needs == "") {
 			t.Errorf("%s, allowed: %v, and it says %q", name, err, said)
 		}

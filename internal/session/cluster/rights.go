@@ -8,14 +8,12 @@ import (
 	"strings"
 	"time"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
-
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
-	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
-	"github.com/plimsoll/plimsoll/internal/session/cluster/load"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/counters"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/load"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -101,10 +99,6 @@ func (c connection) ask(w scenarios.Workload, route load.Route) preflight.Questi
 	if route.FromPods {
 		q.Needed = append(q.Needed, preflight.Load)
 	}
-	if kind, name, named := strings.Cut(w.Object, "/"); named {
-		if resource, err := c.client.Mapper.ResourceFor(schema.GroupVersionResource{Resource: kind}); err == nil {
-			q.Resource, q.Name = resource.Resource, name
-		}
-	}
+	q.SetObject(c.client, w.Object)
 	return q
 }

@@ -5,8 +5,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/plimsoll/plimsoll/internal/session/cluster/counters"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/counters"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -24,7 +24,7 @@ func (b *Testbed) runOnce(ctx context.Context, step trial.Step) (trial.Observati
 	o, err := b.trials.RunTrial(ctx, step)
 	o.LeastWindow = b.counters.Traits().LeastWindow
 	b.lengthenAfter(o)
-	b.Nodes.add(ctx, &o)
+	b.Nodes.Add(ctx, &o)
 	return o, b.workload.Explained(cmp.Or(b.workload.Redeployed(ctx), err)) // a deploy may be why there is an error
 }
 

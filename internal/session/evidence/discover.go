@@ -13,6 +13,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/monitoring"
 )
 
 const (
@@ -50,8 +51,10 @@ func (s Source) DiscoverPrometheus(ctx context.Context, prompt Prompt, tell even
 	target, _ := deployed.ParseTarget(first.Namespace, first.Kind+"/"+first.Name) // the workload was made from a target
 	limited, cancel := context.WithTimeout(ctx, discoveryTimeout)
 	defer cancel()
-	// If the cluster can't be reached, the next step reports that.
-	services, _ := s.Cluster.PrometheusServices(limited, target.Namespace)
+	var services []string
+	if client, err := s.Cluster.Connect(limited); err == nil { // the next step reports a cluster that can't be reached
+		services = monitoring.PrometheusServices(limited, client, target.Namespace)
+	}
 	var usable []string
 	s.Discovery.WhyNone = noneAmongServices
 	for _, service := range services {

@@ -105,7 +105,10 @@ func (r *Reader) valueOf(ctx context.Context, h HeaderSource, w scenarios.Worklo
 	case !inCluster:
 		return "", errors.New("a Secret is for a workload in a cluster; use env:NAME")
 	}
-	value, err = r.Cluster.ReadSecret(ctx, w.Namespace, h.secret, h.key)
+	client, err := r.Cluster.Connect(ctx)
+	if err == nil {
+		value, err = client.ReadSecret(ctx, w.Namespace, h.secret, h.key)
+	}
 	if brought := r.ValueInManifests(h); err != nil && brought != "" { // as in the copy, the namespace's value wins
 		return brought, nil
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/evidence"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/nodes"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -45,7 +46,7 @@ type Testbed struct {
 	Around *autoscaling.Snapshot
 	// Deployed is the workload that serves users, and Nodes are the machines under the trials.
 	Deployed evidence.Deployed
-	Nodes    *cluster.Nodes
+	Nodes    *nodes.Nodes
 	// Known is what the workload's settings, or the last runs of a Job, say about its memory.
 	Known []trial.LiveUse
 	// Undeployed is true if only manifests have the workload.

@@ -11,10 +11,10 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production"
-	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/evidence"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/serving"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -115,7 +115,7 @@ func (c BatchConfig) verifyMember(ctx context.Context, client *kubernetes.Client
 	defer cancel()
 	v := production.Verified{Namespace: m.Namespace, Object: objectName(m.Target)}
 	change := production.Change{At: m.At}
-	d, err := cluster.DeployedAt(ctx, client, m.Target)
+	d, err := serving.DeployedAt(ctx, client, m.Target)
 	if err == nil {
 		d, err = d.Serving(ctx)
 	}

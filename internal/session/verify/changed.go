@@ -11,15 +11,15 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production"
-	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/serving"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // member is a workload of a batch, with what is known about its last change.
 type member struct {
-	cluster.Changed
+	serving.Changed
 	// file has the SLOs of the workload, if the workload was tested.
 	file scenarios.File
 	// earlier has the requests and limits from before a change that the revisions no longer show.
@@ -38,7 +38,7 @@ func (c BatchConfig) findChangedLately(ctx context.Context, client *kubernetes.C
 	if c.AllNamespaces {
 		namespace = ""
 	}
-	changed, unread := cluster.ListChanged(ctx, client, namespace, c.Selector)
+	changed, unread := serving.ListChanged(ctx, client, namespace, c.Selector)
 	batch.Unread = append(batch.Unread, unread...)
 	for _, w := range changed {
 		if w.At.Before(since) || w.IsLeft {
@@ -68,18 +68,18 @@ func (c BatchConfig) findChangedByResult(ctx context.Context, client *kubernetes
 		const text = "that result has no new values; -A verifies all that has changed lately"
 		return nil, fault.BadInput(errors.New(text))
 	}
-	byNamespace := map[string][]cluster.Changed{}
+	byNamespace := map[string][]serving.Changed{}
 	add := func(file scenarios.File, recommendedAt time.Time, earlier trial.Settings) error {
 		t, err := deployed.ParseTarget(cmp.Or(file.Workload.Namespace, client.Namespace), file.Workload.Object)
 		if err != nil || t.Ends() {
 			return err
 		}
 		if _, listed := byNamespace[t.Namespace]; !listed {
-			changed, unread := cluster.ListChanged(ctx, client, t.Namespace, "")
+			changed, unread := serving.ListChanged(ctx, client, t.Namespace, "")
 			byNamespace[t.Namespace] = changed
 			batch.Unread = append(batch.Unread, unread...)
 		}
-		w, found := lists.Find(byNamespace[t.Namespace], func(w cluster.Changed) bool { return w.Target == t })
+		w, found := lists.Find(byNamespace[t.Namespace], func(w serving.Changed) bool { return w.Target == t })
 		since := cmp.Or(c.Since, recommendedAt.Truncate(time.Second))
 		if found && hasChangedSince(w, since, earlier) {
 			members = append(members, member{Changed: w, file: file, earlier: earlier})
@@ -104,7 +104,7 @@ func (c BatchConfig) findChangedByResult(ctx context.Context, client *kubernetes
 
 // hasChangedSince reports whether the requests or limits of w have changed at or after since. If the revisions of w
 // show no change, its values have to differ from earlier.
-func hasChangedSince(w cluster.Changed, since time.Time, earlier trial.Settings) bool {
+func hasChangedSince(w serving.Changed, since time.Time, earlier trial.Settings) bool {
 	hasChanged := w.Shown || !slices.Equal(earlier, w.Now)
 	return hasChanged && !w.At.Before(since)
 }

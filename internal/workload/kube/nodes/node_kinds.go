@@ -1,4 +1,4 @@
-package cluster
+package nodes
 
 import (
 	"cmp"
@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
@@ -21,8 +22,8 @@ func kindOf(n autoscaling.Node) string {
 	return cmp.Or(n.Type, fmt.Sprintf("%d-core %s", (n.Allocatable.CPU+999)/1000, n.Arch))
 }
 
-// nodeKinds are by name and by address. There are none without the right to list nodes.
-func nodeKinds(ctx context.Context, client *kubernetes.Client) map[string]string {
+// Kinds are by name and by address. There are none without the right to list nodes.
+func Kinds(ctx context.Context, client *kubernetes.Client) map[string]string {
 	kinds := map[string]string{}
 	nodes, err := client.Typed.CoreV1().Nodes().List(ctx, metav1.ListOptions{ResourceVersion: "0"})
 	if err != nil {
@@ -53,7 +54,7 @@ func (all *Nodes) UntestedKinds(ctx context.Context) string {
 	if err != nil {
 		return ""
 	}
-	kinds, others, node := nodeKinds(ctx, all.client), []string{}, ""
+	kinds, others, node := Kinds(ctx, all.client), []string{}, ""
 	for _, pod := range present.Pods {
 		if kind := kinds[pod.Spec.NodeName]; kind != "" && !slices.Contains(tested, kind) && !slices.Contains(others, kind) {
 			others, node = append(others, kind), pod.Spec.NodeName
@@ -103,4 +104,9 @@ func (all *Nodes) Processors(ctx context.Context) string {
 		}
 	}
 	return each(models)
+}
+
+// IsLabel reports whether a node can have a label with this key and value.
+func IsLabel(key, value string) bool {
+	return len(content.IsLabelKey(key)) == 0 && len(content.IsLabelValue(value)) == 0
 }

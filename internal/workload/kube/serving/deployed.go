@@ -1,7 +1,8 @@
-package cluster
+// Package serving reads a workload that serves users, and changes nothing. It gives package production the workload's
+// Pods, their logs and metrics, the logs of its gateway, and the last change of its requests and limits.
+package serving
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -19,6 +20,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/production"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/nodes"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -34,20 +36,12 @@ type Deployed struct {
 	source deployed.Target
 }
 
-// ReadDeployed reads the object of a scenario file.
-func (c Config) ReadDeployed(ctx context.Context, w scenarios.Workload) (d Deployed, err error) {
-	client, err := c.connectTo(ctx, "the scenario file", w.Namespace)
-	if err != nil {
-		return d, err
-	}
-	t, err := deployed.ParseTarget(cmp.Or(w.Namespace, client.Namespace), w.Object)
-	if err != nil {
-		return d, err
-	}
+// Read reads a workload, with the kinds of the nodes and whether an autoscaler acts on the workload.
+func Read(ctx context.Context, client *kubernetes.Client, t deployed.Target) (d Deployed, err error) {
 	if d, err = DeployedAt(ctx, client, t); err != nil {
 		return d, err
 	}
-	d.NodeKinds = nodeKinds(ctx, client)
+	d.NodeKinds = nodes.Kinds(ctx, client)
 	if s, err := snapshot.Read(ctx, client, t.Namespace, t.String()); err == nil {
 		d.Autoscaled = len(s.HPAs) > 0 || len(s.ScaledObjects) > 0
 	}

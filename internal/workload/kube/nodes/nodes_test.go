@@ -1,4 +1,4 @@
-package cluster
+package nodes
 
 import (
 	"testing"
@@ -13,7 +13,7 @@ func TestMachineOfNodes(t *testing.T) {
 	node := func(name, kind string, cpu scenarios.MilliCPU) autoscaling.Node {
 		return autoscaling.Node{Name: name, OS: "linux", Arch: "amd64", Type: kind, Allocatable: autoscaling.Amounts{CPU: cpu, Memory: 8 << 30}}
 	}
-	on := func(nodes ...autoscaling.Node) *Nodes { return &Nodes{candidates: nodes} }
+	on := func(nodes ...autoscaling.Node) *Nodes { return &Nodes{Candidates: nodes} }
 	a := on(node("a", "m5.large", 1930), node("b", "m5.large", 1930))
 	if m := a.Machine(); m.CPU != "m5.large" || m.Cores != 2 || m.OS != "linux" || m.Arch != "amd64" || m.Memory != 8<<30 {
 		t.Errorf("%+v", m)

@@ -1,4 +1,5 @@
-package cluster
+// Package monitoring finds the Services of a cluster that answer PromQL.
+package monitoring
 
 import (
 	"context"
@@ -72,11 +73,7 @@ func addressOf(s core.Service, services []core.Service) (address, port string) {
 }
 
 // PrometheusServices are those that may be a Prometheus, as values of --prometheus-url. Of several with the same Pods, one is listed.
-func (c Config) PrometheusServices(ctx context.Context, namespace string) (all []string, err error) {
-	client, err := c.Connect(ctx)
-	if err != nil {
-		return nil, err
-	}
+func PrometheusServices(ctx context.Context, client *kubernetes.Client, namespace string) (all []string) {
 	var services []core.Service
 	for _, in := range slices.Concat([]string{meta.NamespaceAll, namespace}, usualNamespaces) {
 		if list, err := kubernetes.Paged(ctx, client.Typed.CoreV1().Services(in).List, ""); err == nil {
@@ -95,5 +92,5 @@ func (c Config) PrometheusServices(ctx context.Context, namespace string) (all [
 			seen[string(pod.UID)], all = true, append(all, address)
 		}
 	}
-	return all, nil
+	return all
 }

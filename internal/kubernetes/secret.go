@@ -1,4 +1,4 @@
-package cluster
+package kubernetes
 
 import (
 	"context"
@@ -11,12 +11,8 @@ import (
 )
 
 // ReadSecret returns one value of a Secret that the user has named.
-func (c Config) ReadSecret(ctx context.Context, namespace, name, key string) (string, error) {
-	client, err := c.Connect(ctx)
-	if err != nil {
-		return "", err
-	}
-	secret, err := client.Typed.CoreV1().Secrets(namespace).Get(ctx, name, meta.GetOptions{})
+func (c *Client) ReadSecret(ctx context.Context, namespace, name, key string) (string, error) {
+	secret, err := c.Typed.CoreV1().Secrets(namespace).Get(ctx, name, meta.GetOptions{})
 	if err != nil {
 		return "", fmt.Errorf("in namespace %s: %w", namespace, err)
 	}

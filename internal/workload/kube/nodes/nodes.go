@@ -1,4 +1,5 @@
-package cluster
+// Package nodes tells which nodes the Pods under test ran on, because the figures of a run depend on those nodes.
+package nodes
 
 import (
 	"context"
@@ -20,8 +21,8 @@ type Nodes struct {
 	client   *kubernetes.Client
 	workload *kube.Kube
 	seen     []autoscaling.Node
-	// candidates could take the Pods.
-	candidates []autoscaling.Node
+	// Candidates could take the Pods.
+	Candidates []autoscaling.Node
 	// apart: live Pods may run on other nodes.
 	apart bool
 	// processor is nil if the run makes no Pods of its own.
@@ -29,26 +30,23 @@ type Nodes struct {
 	notice    func(string)
 }
 
-func (i inspection) nodes() *Nodes {
-	n := &Nodes{client: i.client, workload: i.workload, apart: i.ownNodes, notice: i.Tell.Notice}
-	if i.makesPods() {
-		n.processor = &agent.ProcessorJob{Client: i.client, Namespace: i.namespace, Image: i.image(), Labels: agentLabels(i.workload.Target()),
-			Template: i.template, Tolerations: i.workload.Template().Spec.Tolerations}
-	}
-	return n
+// New returns the nodes of a workload before its first trial. apart is true if live Pods may run on other nodes.
+// processor is nil if the run makes no Pods of its own.
+func New(client *kubernetes.Client, w *kube.Kube, apart bool, processor *agent.ProcessorJob, say func(string)) *Nodes {
+	return &Nodes{client: client, workload: w, apart: apart, processor: processor, notice: say}
 }
 
 // Machine is what the figures depend on: the nodes that Pods ran on. Before the first trial these are all that could take them.
 func (all *Nodes) Machine() trial.Machine {
 	if len(all.seen) == 0 {
-		return machineOfNodes(all.candidates)
+		return machineOfNodes(all.Candidates)
 	}
 	return machineOfNodes(all.seen)
 }
 
-// add remembers the nodes of a trial, which may be gone at the end of the run. Without the right to read nodes there
+// Add remembers the nodes of a trial, which may be gone at the end of the run. Without the right to read nodes there
 // are none.
-func (all *Nodes) add(ctx context.Context, o *trial.Observation) {
+func (all *Nodes) Add(ctx context.Context, o *trial.Observation) {
 	for _, i := range all.workload.Instances() {
 		name := i.Pod.Node
 		if name == "" || slices.ContainsFunc(all.seen, func(n autoscaling.Node) bool { return n.Name == name }) {
