@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
-	"github.com/plimsoll/plimsoll/internal/session/testbed"
+	"github.com/plimsoll/plimsoll/internal/session/opener"
 )
 
 func (a *app) restoreCommand() *cobra.Command {
@@ -30,7 +30,7 @@ With docker:// it does only that.`,
 			if err := validateRestore(config); err != nil {
 				return err
 			}
-			return testbed.Restore(c.Context(), config, args, everywhere, func(text string) { printLines(a.Out, text) })
+			return opener.Restore(c.Context(), config, args, everywhere, func(text string) { printLines(a.Out, text) })
 		},
 	}
 	registerRestore(c.Flags(), &config)

@@ -11,8 +11,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/opener"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
-	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/sizing/capacity"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
@@ -99,13 +99,13 @@ func steadySLOs(file scenarios.File) []scenarios.SLO {
 
 func isP99(slo scenarios.SLO) bool { return slo.IsOverall(0.99) }
 
-func (c *climb) plan() testbed.Plan {
+func (c *climb) plan() opener.Plan {
 	expect := func(g trial.Goal) cluster.Estimate {
 		trials, load := capacity.Expect(g)
 		return cluster.Estimate{Trials: trials, Time: load + 2*cluster.RolloutTime} // most trials keep their Pods
 	}
 	trials := cluster.Trials{Budget: c.MaxTime, Stretch: true, Expect: expect}
-	return testbed.Plan{Command: runlog.Capacity, TakesURL: true, Trials: trials}
+	return opener.Plan{Command: runlog.Capacity, TakesURL: true, Trials: trials}
 }
 
 func (c *climb) openLog(_ context.Context, r *run) error { return r.newLog() }

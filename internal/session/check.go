@@ -13,6 +13,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/opener"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
@@ -175,7 +176,7 @@ func (c *check) goal(g trial.Goal) baseline.Goal {
 	return goal
 }
 
-func (c *check) plan() testbed.Plan {
+func (c *check) plan() opener.Plan {
 	expect := func(g trial.Goal) cluster.Estimate {
 		trials, load := baseline.Expect(c.goal(g))
 		estimate := cluster.Estimate{Trials: trials, Time: load + time.Duration(trials)*cluster.AroundTrial(g)}
@@ -184,7 +185,7 @@ func (c *check) plan() testbed.Plan {
 	}
 	trials := cluster.Trials{Budget: c.MaxTime, Replicas: c.pods, Expect: expect}
 	planSecondCopy(&trials, c.before)
-	return testbed.Plan{Command: runlog.Check, Trials: trials}
+	return opener.Plan{Command: runlog.Check, Trials: trials}
 }
 
 func (c *check) openLog(_ context.Context, r *run) error {
@@ -205,7 +206,7 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 	second := secondCopy{tested: r, before: &c.before}
 	m := baseline.Measurement{Goal: c.goal(r.bed.Goal), Say: r.Tell.Notice}
 	m.OpenBefore = func() (baseline.Version, error) { return second.open(ctx) }
-	if c.before.Name == subject.DeployedVersion && r.bed.Undeployed { // it is a new service
+	if c.before.Name == subject.DeployedVersion && r.bed.Undeployed() { // it is a new service
 		m.Versus.Stage = baseline.Absent
 	} else if c.before.Name != "" && r.fitsSecondCopy(c.before) {
 		m.Versus.Stage = baseline.Beside
@@ -272,7 +273,7 @@ func (c *check) describe(r *run, report *reports.Run) {
 	}
 	tune := c.TuneCommand(*r.subject, r.bed.File.Workload.Namespace)
 	if c.isFirst() {
-		search := testbed.SearchPlan(c.pods).Expect(r.bed.Goal.Fitted(report.Trials))
+		search := opener.SearchPlan(c.pods).Expect(r.bed.Goal.Fitted(report.Trials))
 		report.Next = &reports.Next{Command: tune, Time: search.Time}
 	} else if c.File != "-" && len(c.Piped) == 0 { // a pipe can't be read again
 		report.TuneCommand = tune

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/session/opener"
 	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
@@ -33,7 +34,7 @@ func checkOn(t *testing.T, c CheckConfig, change func(*testbed.Testbed)) (*Resul
 			t.Fatal(err)
 		}
 	}
-	bed := testbed.Simulate(tested.File)
+	bed := opener.Simulate(tested.File)
 	change(bed)
 	return s.runOn(t.Context(), bed, &tested, check)
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/opener"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
-	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/sizing/envelope"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
@@ -144,8 +144,8 @@ func (c *envelopeSearch) complete(s *subject.Subject) error {
 	return nil
 }
 
-func (c *envelopeSearch) plan() testbed.Plan {
-	return testbed.Plan{Command: runlog.Envelope, Trials: cluster.Trials{Budget: c.Plan.Budget, Stretch: true,
+func (c *envelopeSearch) plan() opener.Plan {
+	return opener.Plan{Command: runlog.Envelope, Trials: cluster.Trials{Budget: c.Plan.Budget, Stretch: true,
 		Expect: func(g trial.Goal) cluster.Estimate {
 			fitted, _ := c.Plan.Fitted(g) // openLog reports the error
 			trials := fitted.Expect()

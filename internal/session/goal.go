@@ -10,6 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -27,7 +28,7 @@ func (r *run) makeGoal(ctx context.Context) error {
 	if r.Learned == nil { // learned traffic is saved before the plan
 		r.subject.Save(r.Tell)
 	}
-	r.SaveRisks(r.subject.Path, r.bed.Agreement.RisksForJob())
+	r.SaveRisks(r.subject.Path, cluster.RisksForJob(r.bed.Agreement))
 	if err := r.readProduction(ctx); err != nil {
 		return err
 	}

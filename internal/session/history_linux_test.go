@@ -19,7 +19,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/event"
-	"github.com/plimsoll/plimsoll/internal/session/evidence"
+	"github.com/plimsoll/plimsoll/internal/session/opener"
 	"github.com/plimsoll/plimsoll/internal/session/survey"
 	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/session/untested"
@@ -70,7 +70,7 @@ func generated(seed uint64) (w history.Workload, quiet history.Use) {
 
 // quietPods show their usage of now, and have no cat.
 type quietPods struct {
-	evidence.Deployed
+	testbed.Deployed
 	use history.Use
 }
 
@@ -109,8 +109,9 @@ func tuneWhileQuiet(t *testing.T, c Config, w history.Workload, quiet history.Us
 	check(err)
 	around, err := snapshot.Read(t.Context(), client, w.Namespace, c.Object)
 	check(err)
-	bed := testbed.Simulate(file)
+	bed := opener.Simulate(file)
 	bed.Simulated, bed.Deployed, bed.Around, bed.HasPast = false, quietPods{use: quiet}, &around, true
+	bed.Version.Deployed = true
 	result, err := s.runOn(t.Context(), bed, &tested, &search{pods: tested.Pods})
 	check(err)
 	return *result.Report.Result.Result

@@ -23,8 +23,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/learn"
+	"github.com/plimsoll/plimsoll/internal/session/opener"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
-	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/internal/workload"
@@ -143,7 +143,7 @@ func (l learner) test(t *testing.T, c *loggingCopy, answer http.HandlerFunc) *Re
 		t.Fatal(err)
 	}
 	unseen := func(observer.Target) (observer.Sample, error) { return observer.Sample{}, nil }
-	bed := testbed.Opener{Tell: l.Tell}.LoadedFromHere(file, trial.NewGoal(file), c, unseen, testbed.SearchPlan(1))
+	bed := opener.Opener{Tell: l.Tell}.LoadedFromHere(file, trial.NewGoal(file), c, unseen, opener.SearchPlan(1))
 	result, err := l.runOn(t.Context(), bed, &l.subject, command)
 	if err != nil {
 		t.Fatal(err)

@@ -19,7 +19,7 @@ func (s *session) newCollector(tested *subject.Subject, bed *testbed.Testbed) *e
 		Pods:               tested.Pods,
 		Goal:               bed.Goal,
 		Deployed:           bed.Deployed,
-		Undeployed:         bed.Undeployed,
+		Undeployed:         bed.Undeployed(),
 		IsRelease:          s.Next != nil,
 		IsEntry:            bed.Nodes != nil,
 		HasPast:            bed.HasPast,

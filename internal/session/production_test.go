@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/production/live"
-	"github.com/plimsoll/plimsoll/internal/session/evidence"
+	"github.com/plimsoll/plimsoll/internal/session/opener"
 	"github.com/plimsoll/plimsoll/internal/session/release"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/session/testbed"
@@ -26,7 +26,7 @@ func memoryUse(kind trial.LiveKind, amount int64) []trial.LiveUse {
 }
 
 // livePods use 400Mi.
-type livePods struct{ evidence.Deployed }
+type livePods struct{ testbed.Deployed }
 
 func (p *livePods) LiveUse(context.Context) ([]trial.LiveUse, error) {
 	return memoryUse(trial.LiveUsage, 400), nil
@@ -45,7 +45,8 @@ func liveRun(t *testing.T, pods *livePods, ignored bool) *run {
 	today := trial.Settings{{Container: "app", Resources: scenarios.Resources{MemoryLimit: scenarios.GiB}}}
 	goal := trial.Goal{Before: today, Limits: []trial.Searched{{Limit: appMemory}}}
 	s := newSession(Config{Uncompared: ignored}, nil, nil)
-	r := s.newRun(&subject.Subject{}, testbed.Plan{}, &testbed.Testbed{Goal: goal, Deployed: pods})
+	bed := &testbed.Testbed{Goal: goal, Deployed: pods, Version: trial.Release{Deployed: true}}
+	r := s.newRun(&subject.Subject{}, opener.Plan{}, bed)
 	r.evidence.ReadBeforeTrials(t.Context(), runlog.Tune)
 	return r
 }
@@ -75,7 +76,7 @@ func TestTheDeployedLimitDoesNotUnconfirmARelease(t *testing.T) {
 	}
 	s.Next = &release.Release{Source: "k8s"}
 	tested.ForSearch(c.Choices)
-	bed := testbed.Simulate(tested.File)
+	bed := opener.Simulate(tested.File)
 	bed.Simulated = false
 	bed.HasPast = true
 	bed.Version.Deployed = true
@@ -90,7 +91,7 @@ func TestTheDeployedLimitDoesNotUnconfirmARelease(t *testing.T) {
 }
 
 // podsWithALimit use little of their memory limit of 1Gi.
-type podsWithALimit struct{ evidence.Deployed }
+type podsWithALimit struct{ testbed.Deployed }
 
 func (podsWithALimit) Build() string { return "" }
 func (podsWithALimit) Replicas() int { return 1 }

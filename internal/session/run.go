@@ -11,6 +11,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/evidence"
+	"github.com/plimsoll/plimsoll/internal/session/opener"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
@@ -21,7 +22,7 @@ import (
 // command is what differs between Tune, Check, Capacity and Envelope.
 type command interface {
 	// plan says what the trials will do, before anything is touched.
-	plan() testbed.Plan
+	plan() opener.Plan
 	// openLog completes the goal, and then makes or continues the log of r.
 	openLog(ctx context.Context, r *run) error
 	// runTrials runs the trials and decides. It returns a result even with an error, so what was measured is reported.
@@ -32,7 +33,7 @@ type command interface {
 type run struct {
 	*session
 	subject *subject.Subject
-	plan    testbed.Plan
+	plan    opener.Plan
 	bed     *testbed.Testbed
 	// folder holds the log. contents are what the log holds so far.
 	folder   string
@@ -58,8 +59,8 @@ func (s *session) run(ctx context.Context, tested *subject.Subject, c command) (
 		s.FindPrometheus(ctx, tested.File.Workload)
 	}
 	plan := c.plan()
-	opener := testbed.Opener{Config: s.Config, Tell: s.Tell, Confirm: s.confirm, Again: s.opened}
-	bed, err := opener.Open(ctx, *tested, plan)
+	o := opener.Opener{Config: s.Config, Tell: s.Tell, Confirm: s.confirm, Again: s.opened}
+	bed, err := o.Open(ctx, *tested, plan)
 	if errors.Is(err, cluster.ErrDryRun) {
 		s.Tell.Notice(err.Error())
 		return nil, nil
@@ -96,7 +97,7 @@ func (s *session) runOn(ctx context.Context, bed *testbed.Testbed, tested *subje
 }
 
 // newRun returns a run on bed that has read nothing of production yet.
-func (s *session) newRun(tested *subject.Subject, plan testbed.Plan, bed *testbed.Testbed) *run {
+func (s *session) newRun(tested *subject.Subject, plan opener.Plan, bed *testbed.Testbed) *run {
 	return &run{session: s, subject: tested, plan: plan, bed: bed, evidence: s.newCollector(tested, bed)}
 }
 

@@ -9,8 +9,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/opener"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
-	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
@@ -49,12 +49,12 @@ func (c *secondCopy) open(ctx context.Context) (baseline.Version, error) {
 	plan.BesideBranch = false
 	plan.BesideDeployed = false
 	plan.First = &r.bed.Agreement
-	opener := testbed.Opener{Config: before.Config, Tell: r.Tell, Confirm: r.confirm}
+	o := opener.Opener{Config: before.Config, Tell: r.Tell, Confirm: r.confirm}
 	if before.Subject.InCluster() {
-		opener.Again = true
-		opener.Tell = onlyAsDetails(r.Tell)
+		o.Again = true
+		o.Tell = onlyAsDetails(r.Tell)
 	}
-	bed, err := opener.Open(ctx, before.Subject, plan)
+	bed, err := o.Open(ctx, before.Subject, plan)
 	if err != nil {
 		return baseline.Version{}, err
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/launch"
+	"github.com/plimsoll/plimsoll/internal/session/opener"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
-	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/session/untested"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
@@ -136,8 +136,8 @@ func (c TuneConfig) overrideBudget(file *scenarios.File) error {
 	return nil
 }
 
-func (c *search) plan() testbed.Plan {
-	p := testbed.SearchPlan(c.pods)
+func (c *search) plan() opener.Plan {
+	p := opener.SearchPlan(c.pods)
 	p.Launch = c.launch.Planned()
 	return p
 }

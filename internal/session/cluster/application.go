@@ -10,6 +10,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/workload/group"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
@@ -73,10 +74,10 @@ func (c Config) Choose(ctx context.Context, selector string, entry scenarios.Wor
 	return copied, shared, nil
 }
 
-// Application is copies of several workloads under one load. It is a trial.Runner, for one goroutine.
-type Application struct {
-	// Members begin with the entry. Their own RunTrial is not used.
-	Members []*Testbed
+// application is copies of several workloads under one load. It is a trial.Runner, for one goroutine.
+type application struct {
+	// members begin with the entry. Their own RunTrial is not used.
+	members []*tested
 	trial.Application
 
 	group  group.Group
@@ -86,12 +87,14 @@ type Application struct {
 }
 
 // OpenApplication is Open for several files, of which the first is the entry's. of has all but the workloads.
-func OpenApplication(ctx context.Context, request Request, of trial.Application, files []scenarios.File) (*Application, error) {
+func OpenApplication(
+	ctx context.Context, request Request, of trial.Application, files []scenarios.File,
+) (*testbed.Testbed, error) {
 	if request.Live || cmp.Or(request.askedCounters(), counters.Sidecar) != counters.Sidecar {
 		return nil, fault.BadInput(errors.New("--entry tests copies, whose sidecars see where their calls go: leave out --live and --metrics"))
 	}
 	request.Tell = onceEach(request.Tell)
-	a := &Application{Application: of}
+	a := &application{Application: of}
 	found, err := a.inspect(ctx, request, files)
 	if err != nil {
 		return nil, err
@@ -100,27 +103,29 @@ func OpenApplication(ctx context.Context, request Request, of trial.Application,
 	if err != nil {
 		return nil, err
 	}
+	var beds []*testbed.Testbed
 	for n, i := range found {
-		b, err := i.begin(ctx, plans[n])
+		b, bed, err := i.begin(ctx, plans[n])
 		if err != nil {
 			return nil, errors.Join(fmt.Errorf("%s: %w", i.workload.Original(), err), a.Close())
 		}
 		if service := a.copies.Headless(n); service != "" && i.goal.Replicas > 1 {
-			b.Warnings = append(b.Warnings, fmt.Sprintf("callers saw one address for the headless Service %s, so one Pod may have had all of its load: "+
+			bed.Warnings = append(bed.Warnings, fmt.Sprintf("callers saw one address for the headless Service %s, so one Pod may have had all of its load: "+
 				"tune %s alone if its values look too large", service, i.workload.Original()))
 		}
-		a.Members, a.group = append(a.Members, b), append(a.group, &group.Member{Workload: a.Workloads[n], Replicas: counted{copyOf(i), i.counters}})
+		beds = append(beds, bed)
+		a.members, a.group = append(a.members, b), append(a.group, &group.Member{Workload: a.Workloads[n], Replicas: counted{copyOf(i), i.counters}})
 	}
 	if err := a.copies.Link(ctx); err != nil {
 		return nil, errors.Join(err, a.Close())
 	}
-	return a, nil
+	return a.newTestbed(beds), nil
 }
 
 func copyOf(i inspection) *copies.Copy { return i.subject.(*copied).workload }
 
 // inspect changes nothing, apart from a set-up that the user asked for.
-func (a *Application) inspect(ctx context.Context, request Request, files []scenarios.File) (found []inspection, err error) {
+func (a *application) inspect(ctx context.Context, request Request, files []scenarios.File) (found []inspection, err error) {
 	request.Counters, request.OnlyCopy = counters.Sidecar, request.OnlyCopy || slices.ContainsFunc(files, isPatched)
 	var opened []*copies.Copy
 	for _, file := range files {
@@ -181,6 +186,6 @@ func onceEach(tell event.Listener) event.Listener {
 }
 
 // Close deletes all copies.
-func (a *Application) Close() error {
-	return a.group.Each(func(i int, _ *group.Member) error { return a.Members[i].Close() })
+func (a *application) Close() error {
+	return a.group.Each(func(i int, _ *group.Member) error { return a.members[i].Close() })
 }

@@ -22,7 +22,7 @@ import (
 
 // calls finds out from the sidecars where the copies connect to during one trial.
 type calls struct {
-	*Application
+	*application
 	watch runner.GroupWatch
 
 	mu sync.Mutex
@@ -58,7 +58,7 @@ func (c *calls) look(ctx context.Context) (blind string, err error) {
 	}
 	read := sync.OnceValues(func() (map[string]copies.Host, error) { return c.copies.Hosts(ctx) })
 	for i, m := range c.group {
-		peers, known := c.Members[i].counters.Contacts(m.Instances())
+		peers, known := c.members[i].counters.Contacts(m.Instances())
 		if !known {
 			blind = m.Name
 		}
@@ -93,7 +93,7 @@ func (c *calls) add(from int, peer netip.AddrPort) error {
 	}
 	switch {
 	case host.Live:
-		return strayCall{c.Members[from].workload.Original(), host, address}.withRemedy()
+		return strayCall{c.members[from].workload.Original(), host, address}.withRemedy()
 	case peer.Addr().IsLoopback(), peer.Port() == 0 && host.Kind != "Service": // the other side may have opened it
 		return nil
 	case len(host.Workloads) == 0:
@@ -154,13 +154,13 @@ func (c *calls) afterLightLoad(send runner.LoadFunc) runner.LoadFunc {
 		for _, member := range c.watch.Members {
 			c.idle = append(c.idle, runner.IdleTraffic(member.Series(), began.Add(time.Second), began.Add(lightFor))) // after the handshakes
 		}
-		c.Members[0].notice("✓ no copy calls a live workload that has a copy")
+		c.members[0].notice("✓ no copy calls a live workload that has a copy")
 		return send(ctx, plan)
 	}
 }
 
 // unreached names the members that the load of o hardly reached, as far as is known.
-func (a *Application) unreached(o trial.Observation) (names []string) {
+func (a *application) unreached(o trial.Observation) (names []string) {
 	for i, idle := range a.idle {
 		// A worker without a Service gets its load through a queue.
 		called := !a.copies.HasTwin(i) || slices.ContainsFunc(o.Calls, func(c trial.Call) bool { return !c.Shared && c.To == a.group[i].Name })

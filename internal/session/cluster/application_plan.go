@@ -11,7 +11,7 @@ import (
 )
 
 // confirm shows one plan for all copies, and asks once.
-func (a *Application) confirm(ctx context.Context, found []inspection) (plans []kube.Plan, err error) {
+func (a *application) confirm(ctx context.Context, found []inspection) (plans []kube.Plan, err error) {
 	var slowest kube.Plan
 	for _, i := range found {
 		plan, err := i.plan(ctx)
@@ -28,7 +28,7 @@ func (a *Application) confirm(ctx context.Context, found []inspection) (plans []
 	return plans, whole.agree(ctx, slowest, a.planText(found, plans, whole.estimate(slowest)))
 }
 
-func (a *Application) planText(found []inspection, plans []kube.Plan, estimate Estimate) *planLines {
+func (a *application) planText(found []inspection, plans []kube.Plan, estimate Estimate) *planLines {
 	b, entry := &planLines{}, found[0]
 	fmt.Fprintf(&b.short, "Nothing live in namespace %s is changed: plimsoll tests copies that call each other, and deletes them\n", entry.namespace)
 	word := "copies"

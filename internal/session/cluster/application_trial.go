@@ -14,14 +14,14 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// RunTrial implements trial.Runner. It is Testbed.RunTrial with the alarms of all members.
-func (a *Application) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
-	evictions := a.Members[0].evictions
+// RunTrial implements trial.Runner. It is tested.RunTrial with the alarms of all members.
+func (a *application) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
+	evictions := a.members[0].evictions
 	evictions.awaitLive = func(ctx context.Context) error {
-		return a.each(func(b *Testbed) error { return b.evictions.awaitLive(ctx) })
+		return a.each(func(b *tested) error { return b.evictions.awaitLive(ctx) })
 	}
 	var always []runner.Alarm
-	for _, b := range a.Members {
+	for _, b := range a.members {
 		always = append(always, b.alarms.always...)
 	}
 	return runner.Alarmed(func(ctx context.Context, step trial.Step) (trial.Observation, error) {
@@ -29,40 +29,40 @@ func (a *Application) RunTrial(ctx context.Context, step trial.Step) (trial.Obse
 	}, always...)(ctx, step)
 }
 
-func (a *Application) each(do func(*Testbed) error) error {
-	return a.group.Each(func(i int, _ *group.Member) error { return do(a.Members[i]) })
+func (a *application) each(do func(*tested) error) error {
+	return a.group.Each(func(i int, _ *group.Member) error { return do(a.members[i]) })
 }
 
-func (b *Testbed) onCopy() *copyTrials { return b.trials.(*copyTrials) }
+func (b *tested) onCopy() *copyTrials { return b.trials.(*copyTrials) }
 
-func (a *Application) runOnce(ctx context.Context, step trial.Step) (trial.Observation, error) {
-	entry := a.Members[0]
+func (a *application) runOnce(ctx context.Context, step trial.Step) (trial.Observation, error) {
+	entry := a.members[0]
 	if err := entry.load.Prepare(ctx); err != nil {
 		return trial.Observation{}, entry.workload.Explained(err)
 	}
 	o, err := a.runWithSidecars(ctx, step)
 	o.LeastWindow, o.Startups = entry.counters.Traits().LeastWindow, map[string]time.Duration{}
 	rest := o.Containers
-	for i, b := range a.Members {
+	for i, b := range a.members {
 		m := a.group[i]
 		own := m.Observation(o)
 		if i == 0 && err == nil {
 			b.onCopy().checkReached(&own)
 			o.Invalid, o.Notes = own.Invalid, own.Notes
 		}
-		b.Nodes.Add(ctx, &trial.Observation{Containers: rest[:len(own.Containers)]})
+		b.nodes.Add(ctx, &trial.Observation{Containers: rest[:len(own.Containers)]})
 		rest = rest[len(own.Containers):]
 		if o.Fresh && m.Start.Ready {
 			o.Startups[m.Name] = m.Start.Took
 		}
 	}
-	return o, entry.workload.Explained(cmp.Or(a.each(func(b *Testbed) error { return b.workload.Redeployed(ctx) }), err))
+	return o, entry.workload.Explained(cmp.Or(a.each(func(b *tested) error { return b.workload.Redeployed(ctx) }), err))
 }
 
 // runWithSidecars runs the trial again if the sidecars of a member were in its way.
-func (a *Application) runWithSidecars(ctx context.Context, step trial.Step) (trial.Observation, error) {
+func (a *application) runWithSidecars(ctx context.Context, step trial.Step) (trial.Observation, error) {
 	for {
-		if err := a.each(func(b *Testbed) error { return b.onCopy().mayBegin(ctx) }); err != nil {
+		if err := a.each(func(b *tested) error { return b.onCopy().mayBegin(ctx) }); err != nil {
 			return trial.Observation{}, err
 		}
 		o, err := a.runUnderAlarms(ctx, step)
@@ -75,7 +75,7 @@ func (a *Application) runWithSidecars(ctx context.Context, step trial.Step) (tri
 			if mending && !unreadable(m) { // it may have exited only because that neighbour was missing
 				continue
 			}
-			repeat, err := a.Members[i].counters.Review(ctx, trial.Step{Settings: m.Settings(step.Settings)}, o, m.Start.Err)
+			repeat, err := a.members[i].counters.Review(ctx, trial.Step{Settings: m.Settings(step.Settings)}, o, m.Start.Err)
 			if again = again || repeat; err != nil {
 				return trial.Observation{}, errors.Join(errors.New(m.Name+" needs a sidecar, which sees where its calls go; -l can leave it out"), err)
 			}
@@ -87,22 +87,22 @@ func (a *Application) runWithSidecars(ctx context.Context, step trial.Step) (tri
 	}
 }
 
-func (a *Application) runUnderAlarms(ctx context.Context, step trial.Step) (trial.Observation, error) {
-	calls, r := &calls{Application: a}, *a.Members[0].runner
+func (a *application) runUnderAlarms(ctx context.Context, step trial.Step) (trial.Observation, error) {
+	calls, r := &calls{application: a}, *a.members[0].runner
 	r.Workload, r.Goal, r.Load = a.group, a.Goal(), calls.afterLightLoad(r.Load)
 	r.Watch = func(func() []observer.Target) runner.Watching {
 		calls.watch = runner.WatchGroup(a.group, func(i int, targets func() []observer.Target) runner.Watching {
-			return a.Members[i].counters.Watch(targets)
+			return a.members[i].counters.Watch(targets)
 		})
 		return calls.watch
 	}
 	alarms := []runner.Alarm{calls.awaitStray}
-	for _, b := range a.Members {
+	for _, b := range a.members {
 		alarms = append(append(alarms, b.workload.AwaitEvicted), b.alarms.onPods...)
 	}
 	o, err := runner.Alarmed(r.RunTrial, alarms...)(ctx, step)
 	if err == nil && ctx.Err() == nil && o.Has(trial.NodeDisturbed) {
-		err = a.each(func(b *Testbed) error { return b.workload.Evicted() })
+		err = a.each(func(b *tested) error { return b.workload.Evicted() })
 	}
 	o.Calls = calls.seen
 	o.Unreached = a.unreached(o)

@@ -17,13 +17,15 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	evidence "github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
+	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/nodes"
@@ -68,7 +70,7 @@ type Trials struct {
 	// Before is the version that the second copy runs, if there is to be one.
 	Before *deployed.NextVersion
 	// First is nil unless the run is that of a second copy. It is what the user has accepted for the first copy.
-	First *Agreement
+	First *testbed.Agreement
 	// Stretch: the command chose the lengths by Config.ShortTrials. They grow if the counters come from elsewhere after all.
 	Stretch bool
 	// Compared: the result has to cover what production has needed.
@@ -79,48 +81,18 @@ type Trials struct {
 	QueryExtreme runner.QueryExtreme
 }
 
-// Testbed is a workload under test. It is a trial.Runner, for one goroutine.
-type Testbed struct {
-	Goal trial.Goal
-	// Snapshot is what may act on the workload, before the first change; nil if it could not be read.
-	Snapshot *autoscaling.Snapshot
-	// Warnings and Notes say what the result will lack. Only warnings have a remedy.
-	Warnings, Notes []string
-	Nodes           *nodes.Nodes
-	// Configured are the sizes of caches and tmpfs in its settings.
-	Configured []trial.LiveUse
-	// SharesNothing is true if the copy runs behind a proven fence, or if its settings name only Pods of the test.
-	SharesNothing bool
-	// Agreement is what the user has accepted for the copy.
-	Agreement Agreement
-	Abilities
-
+// tested is a workload under test. It is the Runner and the Deployed of its testbed, for one goroutine.
+type tested struct {
 	instruments
 	trials    trials
 	takeover  takeover
 	evictions evictions
+	nodes     *nodes.Nodes
 	execs     bool
 }
 
-// Abilities are what only a copy can do, or only the live object.
-type Abilities struct {
-	// FollowAdvice changes the Pods of all later trials; nil if they may not be changed.
-	FollowAdvice func([]trial.RuntimeAdvice)
-	// Coexist runs the trial with autoscalers; nil if there is none. Its verdict is zero if nothing acts on the workload.
-	Coexist func(context.Context, autoscaling.Measured) autoscaling.Coexistence
-	// Disposable: the Pods under test serve nobody, so a trial may start them in any way.
-	Disposable bool
-	// Replies is nil unless a copy is tested. EmptyVolumes are those of the copy that are claims in the live Pods.
-	Replies      *Replies
-	EmptyVolumes []string
-	// OwnCalls becomes a warning once the copy has called the live Pods by their own address. It may be nil.
-	OwnCalls *string
-	// OutsideCalls returns a warning unless the copy has connected only to its throwaway Pods. It may be nil.
-	OutsideCalls func() []string
-}
-
 // Open inspects the workload of file, shows the plan, asks, and takes the workload over. The caller calls Close, unless Open fails.
-func Open(ctx context.Context, request Request, file scenarios.File) (*Testbed, error) {
+func Open(ctx context.Context, request Request, file scenarios.File) (*testbed.Testbed, error) {
 	found, err := request.inspect(ctx, file)
 	if err != nil {
 		return nil, err
@@ -129,56 +101,69 @@ func Open(ctx context.Context, request Request, file scenarios.File) (*Testbed, 
 	if err != nil {
 		return nil, err
 	}
-	return found.begin(ctx, plan)
+	_, bed, err := found.begin(ctx, plan)
+	return bed, err
 }
 
-// begin takes the workload over, once the user has agreed to plan.
-func (i inspection) begin(ctx context.Context, plan kube.Plan) (_ *Testbed, err error) {
-	b := &Testbed{Goal: i.goal, Warnings: i.warnings(plan), Notes: i.notes(), Nodes: i.nodes(), Configured: i.workload.Configured(ctx), execs: i.execs()}
+// begin takes the workload over, once the user has agreed to plan. It returns the workload and its testbed.
+func (i inspection) begin(ctx context.Context, plan kube.Plan) (_ *tested, _ *testbed.Testbed, err error) {
+	b := &tested{nodes: i.nodes(), execs: i.execs()}
 	if b.instruments, err = i.openInstruments(); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	b.trials, b.Abilities = i.subject.trials(b.instruments)
+	bed := i.newTestbed(ctx, b, plan)
+	b.trials = i.subject.trials(b.instruments, bed)
 	if s, err := i.readSnapshot(ctx); err != nil {
 		i.Tell.Notice("autoscalers, budgets and quotas are not checked: " + err.Error())
 	} else {
-		b.Snapshot, b.Nodes.Candidates = &s, s.Nodes
+		bed.Around = &s
+		b.nodes.Candidates = s.Nodes
 	}
 	b.takeover = i.takeover(b.instruments)
 	if err := b.takeover.begin(ctx); err != nil {
 		b.endInstruments()
-		return nil, err
+		return nil, nil, err
 	}
 	i.fence.addToPlan(&plan) // its proof may have failed
-	b.SharesNothing = plan.Fenced || plan.Hosts.SharesNothing()
-	b.Agreement = agreementTo(plan)
-	b.evictions = evictions{goal: b.Goal, budgetEnds: time.Now().Add(cmp.Or(i.Trials.Budget, b.Goal.Tuning.MaxTime)),
+	bed.SharesNothing = plan.Fenced || plan.Hosts.SharesNothing()
+	bed.Agreement = agreementTo(plan)
+	bed.Clock = testbed.Stopwatch()
+	b.evictions = evictions{goal: i.goal, budgetEnds: time.Now().Add(cmp.Or(i.Trials.Budget, i.goal.Tuning.MaxTime)),
 		awaitLive: b.alarms.production.AwaitReplaced, say: b.notice}
-	return b, nil
+	return b, bed, nil
+}
+
+// newTestbed returns the testbed of b, with what is known before the first change.
+func (i inspection) newTestbed(ctx context.Context, b *tested, plan kube.Plan) *testbed.Testbed {
+	w := i.workload
+	return &testbed.Testbed{
+		File: w.File(), Goal: i.goal, Runner: b, Sender: b.runner, Pause: b.Pause, Close: sync.OnceValue(b.Close),
+		Warnings: i.warnings(plan), Notes: append(i.notes(), testbed.HiddenStalls(w.File().Traffic)...),
+		Deployed: b, Version: versionOf(w), Known: w.Configured(ctx), HasPast: w.Age() > policy.EnoughPast,
+		Advise: w.Advise, Nodes: b.nodes, Machine: b.nodes.Machine,
+		WatchBusy: func() func(trial.Observation) *float64 { return b.nodes.Busy },
+	}
 }
 
 // Close restores everything, also if the run was interrupted. It deletes a copy.
-func (b *Testbed) Close() error {
+func (b *tested) Close() error {
 	defer b.endInstruments() // restoring goes first
 	return b.takeover.end()
 }
 
-func (b *Testbed) endInstruments() {
+func (b *tested) endInstruments() {
 	b.close()
 	b.trials.end()
 }
 
-// File is the scenario file, completed from the workload.
-func (b *Testbed) File() scenarios.File { return b.workload.File() }
-
 // Build identifies what the workload's Pods run.
-func (b *Testbed) Build() string { return b.workload.Build() }
+func (b *tested) Build() string { return b.workload.Build() }
 
 // Replicas that the workload had when the run began.
-func (b *Testbed) Replicas() int { return b.workload.OriginalReplicas() }
+func (b *tested) Replicas() int { return b.workload.OriginalReplicas() }
 
 // LiveUse is what the Pods of the workload itself use now.
-func (b *Testbed) LiveUse(ctx context.Context) ([]trial.LiveUse, error) {
+func (b *tested) LiveUse(ctx context.Context) ([]trial.LiveUse, error) {
 	return b.workload.LiveUse(ctx)
 }
 
@@ -191,15 +176,15 @@ func (i inspection) execs() bool {
 }
 
 // LivePeaks are the kernel's records of the live containers whose memory is tuned. The error says why some are missing.
-func (b *Testbed) LivePeaks(ctx context.Context) ([]trial.LiveUse, error) {
+func (b *tested) LivePeaks(ctx context.Context) ([]trial.LiveUse, error) {
 	if !b.execs {
 		return nil, errNoExec
 	}
-	return b.workload.LivePeaks(ctx, b.Goal)
+	return b.workload.LivePeaks(ctx, b.runner.Goal)
 }
 
 // LiveHeaps are those of the live JVMs in that container. The error says why there are none.
-func (b *Testbed) LiveHeaps(ctx context.Context, container string) ([]evidence.Heap, error) {
+func (b *tested) LiveHeaps(ctx context.Context, container string) ([]evidence.Heap, error) {
 	if !b.execs {
 		return nil, errNoExec
 	}
@@ -207,14 +192,3 @@ func (b *Testbed) LiveHeaps(ctx context.Context, container string) ([]evidence.H
 }
 
 var errNoExec = errors.New("this run may start no command in the live Pods")
-
-// Age is for how long the workload has existed.
-func (b *Testbed) Age() time.Duration { return b.workload.Age() }
-
-// Advise says which settings of the runtimes contradict these limits.
-func (b *Testbed) Advise(settings trial.Settings) []trial.RuntimeAdvice {
-	return b.workload.Advise(settings)
-}
-
-// Runner returns the runner that sends the load of each trial.
-func (b *Testbed) Runner() *runner.Runner { return b.runner }

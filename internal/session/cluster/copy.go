@@ -7,11 +7,13 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/counters"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // copied is a copy of the workload. It serves nobody, and is deleted at the end.
@@ -129,7 +131,7 @@ func (s *copied) protect(t *takeover, tools instruments) {
 	t.unrestored = "%s in namespace %s, the copy that was tested, may still be there"
 }
 
-func (s *copied) trials(tools instruments) (trials, Abilities) {
+func (s *copied) trials(tools instruments, bed *testbed.Testbed) trials {
 	t := &copyTrials{instruments: tools, copy: s.workload, inMesh: s.template.InMesh(), fence: s.fence,
 		peers: peerWatcher{agent: &agent.Peers{Client: s.client, Image: s.image(), Template: s.template}}}
 	tools.runner.Workload = stallable{counted{s.workload, tools.counters}, t}
@@ -138,14 +140,19 @@ func (s *copied) trials(tools instruments) (trials, Abilities) {
 		w := &watchedWorker{counted: counted{s.workload, tools.counters}, request: s.Request, liveBroker: s.workload.LiveBroker()}
 		tools.runner.Workload, t.alarms.onCopy = w, []runner.Alarm{w.awaitLiveBroker}
 	}
-	can := Abilities{FollowAdvice: s.workload.FollowAdvice, Disposable: true, Replies: tools.replies}
-	can.OwnCalls = &t.own.warning
+	bed.Follow = func(_ context.Context, limits trial.Settings, soak func(*testbed.Testbed) error) error {
+		s.workload.FollowAdvice(bed.Advise(limits))
+		return soak(bed)
+	}
+	bed.Boosts = true // its Pods serve nobody
+	bed.Replies = tools.replies
+	bed.OwnCalls = &t.own.warning
 	if s.Next != nil && len(s.Next.Throwaways) > 0 {
 		t.outside = &outsideCalls{fence: s.fence}
-		can.OutsideCalls = t.outside.warnings
+		bed.OutsideCalls = t.outside.warnings
 	}
 	if !isPatched(s.file) { // a patch may give it data
-		can.EmptyVolumes = s.workload.Claims()
+		bed.EmptyVolumes = s.workload.Claims()
 	}
-	return t, can
+	return t
 }

@@ -80,7 +80,7 @@ func TestAPauseKeepsTheBudgetAndTheAlarms(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
-			b := Testbed{evictions: evictions{budgetEnds: began.Add(c.budget), awaitLive: func(context.Context) error { return nil }}}
+			b := tested{evictions: evictions{budgetEnds: began.Add(c.budget), awaitLive: func(context.Context) error { return nil }}}
 			b.alarms = &alarms{onPods: []runner.Alarm{func(context.Context) error { return c.alarm }}}
 			if err := b.Pause(t.Context(), time.Minute); !errors.Is(err, c.want) || time.Since(began) != c.took {
 				t.Errorf("%+v: %v after %v", c, err, time.Since(began))

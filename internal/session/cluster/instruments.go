@@ -8,6 +8,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/counters"
@@ -23,7 +24,7 @@ type instruments struct {
 	load     load.Generator
 	route    load.Route
 	alarms   *alarms
-	replies  *Replies
+	replies  *testbed.Replies
 	// runner gets its Workload from the subject.
 	runner *runner.Runner
 	// podsLiveFor is how long the Pods that load, read and guard may live.
@@ -46,8 +47,8 @@ func (i inspection) openInstruments() (instruments, error) {
 		tools.notice("load: " + where)
 	}
 	send := runner.LoadFunc(generator.Run)
-	if tools.replies = new(Replies); i.Trials.Compared && !i.Live {
-		send = tools.replies.askingCopy(send)
+	if tools.replies = new(testbed.Replies); i.Trials.Compared && !i.Live {
+		send = askingCopy(tools.replies, send)
 	}
 	tools.load, tools.runner = generator, &runner.Runner{File: file, Goal: i.goal, Watch: i.counters.Watch,
 		Load:         load.ForTrials(send, i.waiting, tools.notice),

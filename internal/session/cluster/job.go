@@ -4,15 +4,16 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
@@ -26,18 +27,9 @@ import (
 // allowRepeat lets a run without a person do the work of a Job again.
 const allowRepeat = "repeat"
 
-// Job is the copy of a Job or of a CronJob under test. It is a workload.Job, for one goroutine.
-type Job struct {
-	File     scenarios.File
-	Goal     trial.Goal
-	Build    string
-	Snapshot autoscaling.Snapshot
-	Warnings []string
-	// Known are its configured sizes, and the OOM kills of its last runs.
-	Known []trial.LiveUse
-	// HasRun: the real Job has begun a run, which the values have to cover.
-	HasRun bool
-
+// job is the copy of a Job or of a CronJob under test. It is a workload.Job, for one goroutine.
+type job struct {
+	bed      *testbed.Testbed
 	copy     *copies.JobCopy
 	counters counters.Job
 	alarms   alarms
@@ -45,7 +37,8 @@ type Job struct {
 }
 
 // OpenJob is Open for a Job. It needs no load and no live Pods. The caller calls Close, unless OpenJob fails.
-func OpenJob(ctx context.Context, request Request, file scenarios.File) (*Job, error) {
+// runs gets the Job and its goal, and becomes the Runner of the testbed.
+func OpenJob(ctx context.Context, request Request, file scenarios.File, runs runner.Job) (*testbed.Testbed, error) {
 	c, err := request.connect(ctx, &file)
 	if err == nil {
 		err = c.checkImage(true)
@@ -53,7 +46,7 @@ func OpenJob(ctx context.Context, request Request, file scenarios.File) (*Job, e
 	if err != nil {
 		return nil, err
 	}
-	j := &Job{}
+	j := &job{bed: &testbed.Testbed{Machine: func() trial.Machine { return trial.Machine{} }}}
 	if err := j.inspect(ctx, c, file); err != nil {
 		return nil, err
 	}
@@ -66,7 +59,15 @@ func OpenJob(ctx context.Context, request Request, file scenarios.File) (*Job, e
 		removeEarlier: inspection{connection: c, workload: j.copy.Kube}.removeEarlier,
 		rehearse:      func(context.Context) error { return nil }, // that would do the work
 		setAlarms:     func(ctx context.Context) error { return j.alarms.setAbortWhen(ctx, request) }}
-	return j, j.takeover.begin(ctx)
+	if err := j.takeover.begin(ctx); err != nil {
+		return nil, err
+	}
+	runs.Workload = j
+	runs.Goal = j.bed.Goal
+	j.bed.Runner = runs
+	j.bed.Clock = testbed.Stopwatch()
+	j.bed.Close = sync.OnceValue(j.Close)
+	return j.bed, nil
 }
 
 // expiringJob creates nothing before its first run.
@@ -74,12 +75,12 @@ type expiringJob struct{ expiring }
 
 func (expiringJob) Begin(context.Context) error { return nil }
 
-func (j *Job) inspect(ctx context.Context, c connection, file scenarios.File) (err error) {
+func (j *job) inspect(ctx context.Context, c connection, file scenarios.File) (err error) {
 	if j.copy, err = copies.OpenJob(ctx, c.client, file,
 		kube.Options{Patience: c.restoreTimeout(), Notice: c.Tell.Notice}); err != nil {
 		return err
 	}
-	w := j.copy
+	w, bed := j.copy, j.bed
 	w.OnNodes(c.NodeSelector)
 	if why := kubernetes.Uncopied(w.Pod()); why != "" {
 		return fault.BadInput(fmt.Errorf("a copy of %s would not work: %s; change that with workload.copy_patch", w.Original(), why))
@@ -92,37 +93,38 @@ func (j *Job) inspect(ctx context.Context, c connection, file scenarios.File) (e
 		return err
 	}
 	w.ReserveForSidecars(nil)
-	if j.Goal, err = (inspection{connection: c, workload: w.Kube}).readGoal(ctx); err != nil {
+	if bed.Goal, err = (inspection{connection: c, workload: w.Kube}).readGoal(ctx); err != nil {
 		return err
 	}
-	j.File, j.Build, j.Goal.Heaps = w.File(), w.Build(), w.Heaps()
+	bed.File, bed.Build, bed.Goal.Heaps = w.File(), w.Build(), w.Heaps()
 	for _, name := range w.Emptied() {
-		j.Warnings = append(j.Warnings, "volume "+name+" is empty in the copy: if the Job reads it, set it in workload.copy_patch")
+		bed.Warnings = append(bed.Warnings, "volume "+name+" is empty in the copy: if the Job reads it, set it in workload.copy_patch")
 	}
-	if w.LastRun > 0 && file.Workload.CopyPatch.Reveal() == "" && j.Goal.Job.PodsAMonth == 0 {
-		j.Warnings = append(j.Warnings, "the Job has completed: if that left no work to do, give the copy data in workload.copy_patch")
+	if w.LastRun > 0 && file.Workload.CopyPatch.Reveal() == "" && bed.Goal.Job.PodsAMonth == 0 {
+		bed.Warnings = append(bed.Warnings, "the Job has completed: if that left no work to do, give the copy data in workload.copy_patch")
 	}
-	j.Goal.Job.MayLackData = len(j.Warnings) > 0
+	bed.Goal.Job.MayLackData = len(bed.Warnings) > 0
 	if c.Trials.Compared {
-		j.Goal.Job.LastRun, j.Known = w.LastRuns(ctx)
-		j.Known = append(j.Known, w.Configured(ctx)...)
-		j.HasRun = w.HasRun()
+		bed.Goal.Job.LastRun, bed.Known = w.LastRuns(ctx)
+		bed.Known = append(bed.Known, w.Configured(ctx)...)
+		bed.HasPast = w.HasRun()
 	}
-	j.Snapshot, err = snapshot.OfJob(c.client, w.Tested())
-	j.Snapshot.Workload.Fargate = w.OnFargate(ctx)
+	around, err := snapshot.OfJob(c.client, w.Tested())
+	around.Workload.Fargate = w.OnFargate(ctx)
+	bed.Around = &around
 	return err
 }
 
-func (j *Job) confirm(ctx context.Context, c connection) error {
-	w := j.copy
-	plan, err := w.Plan(ctx, j.Goal, tuner.Decide(j.Goal, nil).Settings, c.DryRun)
+func (j *job) confirm(ctx context.Context, c connection) error {
+	w, bed := j.copy, j.bed
+	plan, err := w.Plan(ctx, bed.Goal, tuner.Decide(bed.Goal, nil).Settings, c.DryRun)
 	if err == nil {
 		err = c.refusal(kube.Plan{System: plan.System})
 	}
 	if err != nil {
 		return err
 	}
-	b := c.jobPlan(fmt.Sprintf("%s in namespace %s is not started or changed: plimsoll runs a copy", w.Original(), c.namespace), j.Goal)
+	b := c.jobPlan(fmt.Sprintf("%s in namespace %s is not started or changed: plimsoll runs a copy", w.Original(), c.namespace), bed.Goal)
 	b.line("creates", "%s (one Pod) for each run, even while the real Job runs; deleted after it", w.Target())
 	if w.Completions > 1 {
 		b.line("", "that is the first of the Job's %d Pods; the others may need more", w.Completions)
@@ -133,13 +135,13 @@ func (j *Job) confirm(ctx context.Context, c connection) error {
 		b.line("patches", "%s", reports.Clean(text))
 	}
 	b.line("alerts", "may see its failures: silence job_name=%q", w.Target().Object)
-	if runs := time.Duration(c.Trials.Expect(j.Goal).Trials); w.LastRun > 0 && w.Completions == 1 {
+	if runs := time.Duration(c.Trials.Expect(bed.Goal).Trials); w.LastRun > 0 && w.Completions == 1 {
 		b.line("takes", "about %.0f min: its last run took %s", max((runs*(w.LastRun+replaceTime)).Minutes(), 1), units.Time(w.LastRun))
 	}
 	for _, policy := range plan.Policies {
-		j.Warnings = append(j.Warnings, policy+": let the policy select the label plimsoll.dev/copy too")
+		bed.Warnings = append(bed.Warnings, policy+": let the policy select the label plimsoll.dev/copy too")
 	}
-	for _, text := range j.Warnings {
+	for _, text := range bed.Warnings {
 		b.line("WARNING", "%s", text)
 	}
 	c.planImage(b)
@@ -184,11 +186,11 @@ func (r Request) agreeToJob(ctx context.Context, plan *planLines) error {
 }
 
 // RunOnce implements workload.Job.
-func (j *Job) RunOnce(ctx context.Context, settings trial.Settings, longest time.Duration) (workload.JobRun, error) {
+func (j *job) RunOnce(ctx context.Context, settings trial.Settings, longest time.Duration) (workload.JobRun, error) {
 	run, err := runner.Alarmed(func(ctx context.Context, settings trial.Settings) (workload.JobRun, error) {
 		return j.counters.RunOnce(ctx, settings, longest)
 	}, j.alarms.always...)(ctx, settings)
-	secrets := redact.New(j.File.Secrets())
+	secrets := redact.New(j.copy.File().Secrets())
 	for _, exit := range run.Exits {
 		for i, line := range exit.Output {
 			exit.Output[i] = secrets.Foreign(line)
@@ -198,7 +200,7 @@ func (j *Job) RunOnce(ctx context.Context, settings trial.Settings, longest time
 }
 
 // Close deletes the copy, also if the run was interrupted.
-func (j *Job) Close() error {
+func (j *job) Close() error {
 	defer j.counters.Close()
 	return j.takeover.end()
 }

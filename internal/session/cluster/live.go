@@ -9,6 +9,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/counters"
 	"github.com/plimsoll/plimsoll/reports"
@@ -105,13 +106,12 @@ func (s *live) protect(t *takeover, tools instruments) {
 	}
 }
 
-func (s *live) trials(tools instruments) (trials, Abilities) {
+func (s *live) trials(tools instruments, bed *testbed.Testbed) trials {
 	tools.runner.Workload = s.workload
-	var can Abilities
 	if s.Coexistence.wanted() {
-		can.Coexist = coexisting{live: s, tools: tools}.run
+		bed.Coexist = coexisting{live: s, tools: tools}.run
 	}
-	return liveTrials{tools}, can
+	return liveTrials{tools}
 }
 
 // liveTrials need only the alarms.

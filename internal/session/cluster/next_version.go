@@ -13,6 +13,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 const ownDatabase = "test it in staging, or bring a database along with --with (docs/releases.md)"
@@ -93,11 +94,15 @@ func (i inspection) readSnapshot(ctx context.Context) (autoscaling.Snapshot, err
 	return snapshot.Read(ctx, i.client, t.Namespace, t.String())
 }
 
-// IsDeployed reports whether the namespace has the workload, in whatever version.
-func (b *Testbed) IsDeployed() bool { return b.workload.IsDeployed() }
-
-// ReplacedImages returns the images that --set-image has replaced, by the names of their containers.
-func (b *Testbed) ReplacedImages() map[string]string { return b.workload.ReplacedImages() }
+// versionOf returns what the cluster shows of the tested version, and what the test has brought along.
+func versionOf(w *kube.Kube) trial.Release {
+	version := trial.Release{Deployed: w.IsDeployed(), Replaced: w.ReplacedImages()}
+	if next := w.Next(); next != nil {
+		version.Throwaway = deployed.ThrowawayNames(next.Throwaways)
+		version.Jobs = deployed.ThrowawayNames(next.Jobs)
+	}
+	return version
+}
 
 // checkOwnImage refuses an --image that is one of the application's images, and warns of any other that is not named
 // after Plimsoll. The run would fail only when the container runtime finds no plimsoll in that image.

@@ -11,7 +11,7 @@ import (
 )
 
 // Pause waits between two trials, within the budget. The alarms stay on, because the Pods keep the limits of the last trial.
-func (b *Testbed) Pause(ctx context.Context, length time.Duration) error {
+func (b *tested) Pause(ctx context.Context, length time.Duration) error {
 	wait := func(ctx context.Context) error {
 		sleep.For(ctx, min(length, time.Until(b.evictions.budgetEnds)))
 		return nil

@@ -96,7 +96,7 @@ func (r Request) refusal(plan kube.Plan) error {
 		return refuse(allowSystem, "the cluster itself needs this workload: "+plan.System)
 	}
 	for _, risk := range risksOf(plan, isServed(plan)) {
-		isInPlan := r.Trials.First == nil || slices.Contains(r.Trials.First.risks, risk.word)
+		isInPlan := r.Trials.First == nil || slices.Contains(r.Trials.First.Risks, risk.word)
 		isAsked := risk.asked && isInPlan && !r.Unattended
 		if !r.allows(risk) && !isAsked {
 			return refuse(risk.word, risk.why+": "+risk.remedy)

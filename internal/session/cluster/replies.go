@@ -5,15 +5,10 @@ import (
 	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
-
-// Replies are what one request of each kind got before the first load.
-type Replies struct {
-	// Live has those of the requests that were tried on a live Pod.
-	Live, Copy []loadgen.Answer
-}
 
 // heard is send, but keeps the answers to single requests.
 func heard(send runner.LoadFunc, answers *[]loadgen.Answer) runner.LoadFunc {
@@ -27,7 +22,7 @@ func heard(send runner.LoadFunc, answers *[]loadgen.Answer) runner.LoadFunc {
 }
 
 // askingCopy is send, but before its first load the copy gets the requests that a live Pod has answered.
-func (r *Replies) askingCopy(send runner.LoadFunc) runner.LoadFunc {
+func askingCopy(r *testbed.Replies, send runner.LoadFunc) runner.LoadFunc {
 	send, asked := heard(send, &r.Copy), false
 	return func(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
 		if !plan.Once && !asked {

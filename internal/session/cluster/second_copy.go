@@ -9,46 +9,36 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
-// Agreement is what the user has accepted for a copy. Nobody is asked about the second copy of a check, so that copy
-// may do no more.
-type Agreement struct {
-	// Fenced is true if the copy runs behind a proven fence.
-	Fenced bool
-	// brings is true if the test brings something along.
-	brings bool
-	// shared is what the copy's settings name outside the test, and risks has the words of the risks in its plan.
-	shared, risks []string
-}
-
 // agreementTo returns what a user accepts with the plan.
-func agreementTo(plan kube.Plan) Agreement {
+func agreementTo(plan kube.Plan) testbed.Agreement {
 	words := lists.Map(risksOf(plan, isServed(plan)), func(r risk) string { return r.word })
 	brings := plan.Version != nil && len(plan.Version.Brings) > 0
-	return Agreement{Fenced: plan.Fenced, brings: brings, shared: plan.Hosts.Shared(), risks: words}
+	return testbed.Agreement{Fenced: plan.Fenced, Brings: brings, Shared: plan.Hosts.Shared(), Risks: words}
 }
 
 // RisksForJob returns the words of --allow that a job in CI needs in place of the user's answer. A job whose test
 // brings nothing along accepts a migration by itself.
-func (a Agreement) RisksForJob() []string {
-	needsNoFlag := func(word string) bool { return word == AllowMigration && !a.brings }
-	return slices.DeleteFunc(slices.Clone(a.risks), needsNoFlag)
+func RisksForJob(a testbed.Agreement) []string {
+	needsNoFlag := func(word string) bool { return word == AllowMigration && !a.Brings }
+	return slices.DeleteFunc(slices.Clone(a.Risks), needsNoFlag)
 }
 
 // beyond returns those of the names that the first copy does not share.
-func (a Agreement) beyond(names []string) []string {
-	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(a.shared, name) })
+func beyond(a testbed.Agreement, names []string) []string {
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(a.Shared, name) })
 }
 
 // checkSecondCopy refuses a second copy that would reach more than the first. In a test that brings its database, the
 // other version's settings may name the live database, and its Jobs would migrate that one.
 func (i inspection) checkSecondCopy(plan kube.Plan) error {
 	first := i.Trials.First
-	if first == nil || !first.brings || plan.Fenced {
+	if first == nil || !first.Brings || plan.Fenced {
 		return nil
 	}
 	if i.fence == nil {
@@ -57,7 +47,7 @@ func (i inspection) checkSecondCopy(plan kube.Plan) error {
 	if first.Fenced {
 		return fmt.Errorf("it would run without a fence: %w", i.fence.lack)
 	}
-	if more := first.beyond(plan.Hosts.Shared()); len(more) > 0 {
+	if more := beyond(*first, plan.Hosts.Shared()); len(more) > 0 {
 		names := reports.Clean(strings.Join(more, ", "))
 		return fmt.Errorf("it would share %s, which the tested version does not", names)
 	}
@@ -93,7 +83,7 @@ func (i inspection) secondCopyDiffers(ctx context.Context, plan kube.Plan) []str
 		return []string{"the second copy can't be made: " + fault.Cause(err)}
 	}
 	lines := lists.Map(second.DescribeJobs(), func(text string) string { return "it runs " + text })
-	more := agreementTo(plan).beyond(second.Shared())
+	more := beyond(agreementTo(plan), second.Shared())
 	if len(more) == 0 {
 		return lines
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/counters"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -20,7 +21,8 @@ type subject interface {
 	planText(kube.Plan, Estimate, []preflight.Missing) *planLines
 	// protect adds what cleans up if the run dies.
 	protect(*takeover, instruments)
-	trials(instruments) (trials, Abilities)
+	// trials returns what runs the trials, and adds to the testbed what only a copy or only the live object can do.
+	trials(instruments, *testbed.Testbed) trials
 }
 
 // traits are known before the workload is read.

@@ -8,7 +8,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
-	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -27,15 +26,6 @@ func (r Request) checkWithIsRead(file scenarios.File) error {
 func WorkloadsToBring(err error) []string {
 	missing, _ := errors.AsType[copies.MissingServicesError](err)
 	return missing.Workloads
-}
-
-// Brought returns the names of the workloads and of the Jobs that the test has brought along.
-func (b *Testbed) Brought() (workloads, jobs []string) {
-	next := b.workload.Next()
-	if next == nil {
-		return nil, nil
-	}
-	return deployed.ThrowawayNames(next.Throwaways), deployed.ThrowawayNames(next.Jobs)
 }
 
 // outsideCalls are the connections of a copy that has its own dependencies to anything else.

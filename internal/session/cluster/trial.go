@@ -11,20 +11,20 @@ import (
 )
 
 // RunTrial implements trial.Runner. The error is kube.ErrDeployed if another version was deployed.
-func (b *Testbed) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
+func (b *tested) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
 	return runner.Alarmed(func(ctx context.Context, step trial.Step) (trial.Observation, error) {
 		return b.evictions.outlast(ctx, step, b.runOnce)
 	}, b.alarms.always...)(ctx, step)
 }
 
-func (b *Testbed) runOnce(ctx context.Context, step trial.Step) (trial.Observation, error) {
+func (b *tested) runOnce(ctx context.Context, step trial.Step) (trial.Observation, error) {
 	if err := b.load.Prepare(ctx); err != nil { // its Pods start beside those of the trial
 		return trial.Observation{}, b.workload.Explained(err)
 	}
 	o, err := b.trials.RunTrial(ctx, step)
 	o.LeastWindow = b.counters.Traits().LeastWindow
 	b.lengthenAfter(o)
-	b.Nodes.Add(ctx, &o)
+	b.nodes.Add(ctx, &o)
 	return o, b.workload.Explained(cmp.Or(b.workload.Redeployed(ctx), err)) // a deploy may be why there is an error
 }
 

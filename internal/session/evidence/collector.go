@@ -6,24 +6,11 @@ import (
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/production/traffic"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
-
-// Deployed is a workload that runs without Plimsoll. Its Pods may show more than a trial does.
-type Deployed interface {
-	// Build identifies what the workload ran when the run began.
-	Build() string
-	// Replicas returns the number of Pods that the workload had when the run began.
-	Replicas() int
-	// LiveUse returns what the Pods use now, and their OOM kills.
-	LiveUse(context.Context) ([]trial.LiveUse, error)
-	// LivePeaks returns the memory peaks that the kernel has recorded. It runs a command in the Pods.
-	LivePeaks(context.Context) ([]trial.LiveUse, error)
-	// LiveHeaps returns the heaps of the JVMs in one container. It runs a command in the Pods.
-	LiveHeaps(ctx context.Context, container string) ([]live.Heap, error)
-}
 
 // Tested describes the workload under test to a Collector.
 type Tested struct {
@@ -35,7 +22,7 @@ type Tested struct {
 	// Goal is the goal of the run, as it is before production is read.
 	Goal trial.Goal
 	// Deployed reads the live Pods. It is nil for a workload outside a cluster.
-	Deployed Deployed
+	Deployed testbed.Deployed
 	// Undeployed is true if the workload exists only in manifests.
 	Undeployed bool
 	// IsRelease is true if the run tests another version than the deployed one.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/production/live"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -21,7 +22,7 @@ func memoryUse(kind trial.LiveKind, amount int64) []trial.LiveUse {
 
 // livePods is a fake workload whose Pods use 400Mi. It counts the commands that run in the Pods.
 type livePods struct {
-	Deployed
+	testbed.Deployed
 	peaksRead, heapsRead int
 }
 

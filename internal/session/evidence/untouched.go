@@ -7,6 +7,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/production/traffic"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -50,7 +51,7 @@ func (s Source) ReadUntouched(ctx context.Context, file scenarios.File) *Untouch
 
 // overlay returns a Deployed that prefers the readings of u to the current readings of d. It returns d itself if u or
 // d is nil, or if another version has been deployed since u was read.
-func (u *Untouched) overlay(d Deployed) Deployed {
+func (u *Untouched) overlay(d testbed.Deployed) testbed.Deployed {
 	if u == nil || d == nil {
 		return d
 	}
@@ -63,7 +64,7 @@ func (u *Untouched) overlay(d Deployed) Deployed {
 // untouchedPods is a Deployed that returns an earlier reading for each figure that stays high after a load has ended.
 // An OOM kill always counts, whenever it happened.
 type untouchedPods struct {
-	Deployed
+	testbed.Deployed
 	earlier deployed.Reading
 	// began is when the run of this workload began, which is after the test of the previous workload.
 	began time.Time

@@ -9,8 +9,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/learn"
+	"github.com/plimsoll/plimsoll/internal/session/opener"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
-	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/store/newfile"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -76,7 +76,7 @@ func prepareSearch(ctx context.Context, c subject.Config) (preparedSearch, error
 
 // searchRequest returns what a search asks of the cluster if so many Pods share its load.
 func searchRequest(s *subject.Reader, pods int) cluster.Request {
-	return testbed.Opener{Config: s.Config, Tell: s.Tell}.Request(testbed.SearchPlan(pods))
+	return opener.Opener{Config: s.Config, Tell: s.Tell}.Request(opener.SearchPlan(pods))
 }
 
 // previewGuess returns the error with which a search would refuse the workload, whatever its traffic is.

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/opener"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
@@ -24,7 +25,7 @@ func modelRun(t *testing.T, request scenarios.MilliCPU, rates *[]float64) (*Sizi
 	file.Workload.Containers[0].Resources.CPURequest = request
 	tested := &subject.Subject{File: file, Pods: 2, Launch: &trial.Launch{Factor: 5, Rate: 500}}
 	sizing := Begin(tested)
-	r := Run{Subject: tested, Bed: testbed.Simulate(tested.File), Log: &runlog.Contents{}, Tell: event.All()}
+	r := Run{Subject: tested, Bed: opener.Simulate(tested.File), Log: &runlog.Contents{}, Tell: event.All()}
 	r.Runner = model{r.Bed, rates}
 	r.SetLoad = func(file scenarios.File) {
 		r.Bed.SetLoad(file)
@@ -43,7 +44,7 @@ type model struct {
 
 func (m model) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
 	*m.rates = append(*m.rates, m.bed.File.PeakRate())
-	return testbed.Simulate(m.bed.File).Runner.RunTrial(ctx, step)
+	return opener.Simulate(m.bed.File).Runner.RunTrial(ctx, step)
 }
 
 func TestFindPods(t *testing.T) {

@@ -8,10 +8,10 @@ import (
 
 // WithBusy returns a runner that adds to each observation of runner how full the machines under the replicas were.
 func (b *Testbed) WithBusy(runner trial.Runner) trial.Runner {
-	if b.watchBusy == nil {
+	if b.WatchBusy == nil {
 		return runner
 	}
-	return withBusy{runner, b.watchBusy}
+	return withBusy{runner, b.WatchBusy}
 }
 
 type withBusy struct {

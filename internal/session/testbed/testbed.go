@@ -1,5 +1,5 @@
-// Package testbed makes a workload ready for trials, wherever the workload runs, and restores it afterwards. Start with
-// Opener.Open.
+// Package testbed defines Testbed, a workload that is ready for trials. Whatever opens a workload fills the one Testbed,
+// and the steps of a run read it.
 package testbed
 
 import (
@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
-	"github.com/plimsoll/plimsoll/internal/session/cluster"
-	"github.com/plimsoll/plimsoll/internal/session/evidence"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/nodes"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -45,33 +43,38 @@ type Testbed struct {
 	// Around is what may act on the workload, before the first change.
 	Around *autoscaling.Snapshot
 	// Deployed is the workload that serves users, and Nodes are the machines under the trials.
-	Deployed evidence.Deployed
+	Deployed Deployed
 	Nodes    *nodes.Nodes
 	// Known is what the workload's settings, or the last runs of a Job, say about its memory.
 	Known []trial.LiveUse
-	// Undeployed is true if only manifests have the workload.
-	Undeployed bool
 	// Version has what the cluster shows of a version that is not deployed, such as the images that it replaces.
 	Version trial.Release
 	// HasPast is true if the workload is older than a day, or is a Job that has run.
 	HasPast bool
 	// Replies is nil unless a copy is tested. EmptyVolumes are those of the copy that are claims in the live Pods.
-	Replies      *cluster.Replies
+	Replies      *Replies
 	EmptyVolumes []string
-	// OwnCalls and OutsideCalls are as in cluster.Abilities.
-	OwnCalls     *string
+	// OwnCalls becomes a warning once the copy has called the live Pods by their own address. It may be nil.
+	OwnCalls *string
+	// OutsideCalls returns a warning unless the copy has connected only to its throwaway Pods. It may be nil.
 	OutsideCalls func() []string
-	// SharesNothing and Agreement are as in cluster.Testbed.
+	// SharesNothing is true if the copy runs behind a proven fence, or if its settings name only Pods of the test.
 	SharesNothing bool
-	Agreement     cluster.Agreement
+	// Agreement is what the user has accepted for the copy.
+	Agreement Agreement
 	// Members are the workloads of an application.
 	Members []*Testbed
 
-	// sender is the part of Runner that sends the load. It is nil for a Job and for a simulation.
-	sender *runner.Runner
-	// watchBusy is called before a trial. Its result tells afterwards how full the machines under the replicas were.
-	watchBusy func() func(trial.Observation) *float64
+	// Sender is the part of Runner that sends the load. It is nil for a Job and for a simulation.
+	Sender *runner.Runner
+	// Pause waits between two trials with the alarms on. An error ends the run. It is nil if no alarm has to stay on.
+	Pause func(context.Context, time.Duration) error
+	// WatchBusy is called before a trial. Its result tells afterwards how full the machines under the replicas were.
+	WatchBusy func() func(trial.Observation) *float64
 }
+
+// Undeployed reports whether only manifests have the workload.
+func (b *Testbed) Undeployed() bool { return b.Deployed != nil && !b.Version.Deployed }
 
 // SetLoad gives all later trials the traffic and the scenarios of file.
 func (b *Testbed) SetLoad(file scenarios.File) {
@@ -82,8 +85,8 @@ func (b *Testbed) SetLoad(file scenarios.File) {
 		goal.Scenarios = file.Scenarios
 	}
 	set(&b.File, &b.Goal)
-	if b.sender != nil {
-		set(&b.sender.File, &b.sender.Goal)
+	if b.Sender != nil {
+		set(&b.Sender.File, &b.Sender.Goal)
 	}
 	for _, member := range b.Members {
 		member.SetLoad(file)
@@ -92,8 +95,8 @@ func (b *Testbed) SetLoad(file scenarios.File) {
 
 // EndLoadsAt lets ends decide when the loads of later trials end. With nil, their steps decide again.
 func (b *Testbed) EndLoadsAt(ends func(loaded time.Duration) bool) {
-	if b.sender != nil {
-		b.sender.EndsAt = ends
+	if b.Sender != nil {
+		b.Sender.EndsAt = ends
 	}
 }
 
@@ -105,4 +108,18 @@ func (b *Testbed) Snapshot() autoscaling.Snapshot {
 	}
 	named := autoscaling.Ref{APIVersion: "apps/v1", Kind: "Deployment", Name: b.File.Workload.Name}
 	return autoscaling.Snapshot{Workload: autoscaling.Workload{Ref: named}}
+}
+
+// Stopwatch returns a Clock that shows the real time since now.
+func Stopwatch() func() time.Duration {
+	began := time.Now()
+	return func() time.Duration { return time.Since(began) }
+}
+
+// HiddenStalls is a note if another program measures the hits.
+func HiddenStalls(t scenarios.Traffic) []string {
+	if len(t.Command) == 0 {
+		return nil
+	}
+	return []string{t.Command[0] + " measures requests from their actual start, so a stall of the service may hide"}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/load"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/support/tier"
@@ -37,7 +38,7 @@ func (p *proof) readRuntime() {
 	for _, step := range []trial.Step{{Scenario: "short"}, {Scenario: "soak", FullHeaps: app, CollectedHeaps: app}} {
 		limit := scenarios.Bytes(1024-200*len(step.FullHeaps)) * scenarios.MiB
 		step.Settings = trial.Settings{{Container: "app", Resources: scenarios.Resources{CPURequest: 50, MemoryRequest: limit, MemoryLimit: limit}}}
-		o, err := bed.RunTrial(p.ctx, step)
+		o, err := bed.Runner.RunTrial(p.ctx, step)
 		must(t, err)
 		if len(o.Programs) != 1 || o.Programs[0].Heap == nil || len(o.Seconds) == 0 {
 			t.Fatalf("programs %+v, kills %+v, doubts %+v", o.Programs, o.Kills, o.Invalid)
@@ -63,7 +64,7 @@ func (p *proof) readRuntime() {
 	}
 }
 
-func (p *proof) openCopy(dir string) *cluster.Testbed {
+func (p *proof) openCopy(dir string) *testbed.Testbed {
 	t, path := p.t, p.generate(dir)
 	keys := readKeys(t, path)
 	keys["traffic"] = readKeys(t, p.file())["traffic"]

@@ -1,4 +1,4 @@
-package testbed
+package opener
 
 import (
 	"context"
@@ -10,12 +10,13 @@ import (
 	"github.com/plimsoll/plimsoll/internal/queue/brokers"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/loadgen"
 )
 
 // openWorker opens a workload that reads a queue, and notes what its trials measure. It claims the queue of a local
 // worker first. A cluster does that in its own order.
-func (o Opener) openWorker(ctx context.Context, worker subject.Subject, p Plan) (_ *Testbed, err error) {
+func (o Opener) openWorker(ctx context.Context, worker subject.Subject, p Plan) (_ *testbed.Testbed, err error) {
 	file := worker.File
 	var release func(context.Context) error
 	if !worker.InCluster() {

@@ -1,4 +1,4 @@
-package testbed
+package opener
 
 import (
 	"context"
@@ -8,13 +8,14 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload/local"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-func (o Opener) openLocal(ctx context.Context, file scenarios.File, p Plan) (*Testbed, error) {
+func (o Opener) openLocal(ctx context.Context, file scenarios.File, p Plan) (*testbed.Testbed, error) {
 	if q := file.Traffic.Queue; q != nil && slices.ContainsFunc(file.Workload.Containers, q.ReadsAnother) {
 		risk := fmt.Errorf("the worker's command names a queue besides %s, so it may take real messages", q.Name)
 		if !o.Cluster.AllowsConsumer() {
@@ -33,7 +34,7 @@ func (o Opener) openLocal(ctx context.Context, file scenarios.File, p Plan) (*Te
 	goal.Heaps, goal.FillsHeaps = w.Heaps(), true
 	b := o.LoadedFromHere(file, goal, w, local.TrialReader(), p)
 	b.Runner, b.Known = patientHere(b.Runner, goal, o.Tell.Status), w.Configured()
-	b.watchBusy = func() func(trial.Observation) *float64 {
+	b.WatchBusy = func() func(trial.Observation) *float64 {
 		busy := local.WatchBusy()
 		return func(o trial.Observation) *float64 { return busy(o.Start.Add(o.Warmup), o.Start.Add(o.Warmup+o.Window)) }
 	}
@@ -41,7 +42,7 @@ func (o Opener) openLocal(ctx context.Context, file scenarios.File, p Plan) (*Te
 		_, all := o.followed(file, limits)
 		return all
 	}
-	b.Follow = func(ctx context.Context, limits trial.Settings, soak func(*Testbed) error) error {
+	b.Follow = func(ctx context.Context, limits trial.Settings, soak func(*testbed.Testbed) error) error {
 		if b.Close() != nil { // the processes must start anew. The run reports that error at its end
 			return nil
 		}

@@ -1,4 +1,4 @@
-package testbed
+package opener
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/session/subject"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/internal/workload/sim"
 	"github.com/plimsoll/plimsoll/trial"
@@ -62,7 +63,7 @@ func TestAFirstCheckWaitsForABusyNode(t *testing.T) {
 	model, goal := sim.New(file), baseline.Goal{Goal: trial.NewGoal(file), Kind: baseline.Quick{}, MaxTime: time.Hour}
 	waits, said := 0, ""
 	pause := func(context.Context, time.Duration) error { waits++; return nil }
-	runner := patientOnNodes(nil, goal.Goal, pause, func(text string) { said = text })
+	runner := patientOnNodes(&testbed.Testbed{Goal: goal.Goal, Pause: pause}, func(text string) { said = text })
 	runner.Runner = edited{model, func(o *trial.Observation) {
 		if c := &o.Containers[0]; waits < 3 {
 			c.CPU, c.MachineCPU, c.MachineCores, c.CPUWait = new(0.2), new(2.0), 2, new(0.5)

@@ -1,4 +1,4 @@
-package testbed
+package opener
 
 import (
 	"context"
@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/internal/workload/local"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -36,8 +38,22 @@ func patientHere(r trial.Runner, goal trial.Goal, say func(string)) *patient {
 }
 
 // patientOnNodes sees a node only through a trial, so it waits for the whole time.
-func patientOnNodes(r trial.Runner, goal trial.Goal, pause func(context.Context, time.Duration) error, say func(string)) *patient {
-	return &patient{Runner: r, goal: goal, say: say, wait: pause, watch: func() func(trial.Observation) string { return othersOnNode }}
+func patientOnNodes(b *testbed.Testbed, say func(string)) *patient {
+	p := &patient{Runner: b.Runner, goal: b.Goal, say: say, wait: b.Pause,
+		watch: func() func(trial.Observation) string { return othersOnNode }}
+	if p.wait == nil {
+		p.wait = func(ctx context.Context, d time.Duration) error { sleep.For(ctx, d); return nil }
+	}
+	return p
+}
+
+// onNodes makes the trials of a testbed in a cluster wait for busy nodes. It passes an error on.
+func (o Opener) onNodes(b *testbed.Testbed, err error) (*testbed.Testbed, error) {
+	if err != nil {
+		return nil, err
+	}
+	b.Runner = patientOnNodes(b, o.Tell.Status)
+	return b, nil
 }
 
 // othersOnNode is about the busiest node; "" unless a container lacked CPU because of them.

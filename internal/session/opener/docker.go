@@ -1,4 +1,4 @@
-package testbed
+package opener
 
 import (
 	"cmp"
@@ -15,6 +15,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/internal/workload/container"
@@ -26,7 +27,7 @@ import (
 )
 
 // openDocker asks nothing: what could touch the user's own containers is refused unless it was allowed.
-func (o Opener) openDocker(ctx context.Context, file scenarios.File, p Plan) (_ *Testbed, err error) {
+func (o Opener) openDocker(ctx context.Context, file scenarios.File, p Plan) (_ *testbed.Testbed, err error) {
 	if c := o.Cluster; c.Live || c.DryRun || c.AbortWhen != "" {
 		return nil, fault.BadInput(errors.New("--live, --dry-run and --abort-when are for a workload in a cluster; leave them out"))
 	} else if p.Command == runlog.Envelope {
@@ -70,10 +71,10 @@ func (o Opener) openDocker(ctx context.Context, file scenarios.File, p Plan) (_ 
 		return nil, err
 	}
 	w.Emulated, w.MaySwap = project.Emulated(), project.MaySwap()
-	b := &Testbed{File: file, Build: project.Build(), Clock: stopwatch(), Boosts: true, Advise: project.Advise,
+	b := &testbed.Testbed{File: file, Build: project.Build(), Clock: testbed.Stopwatch(), Boosts: true, Advise: project.Advise,
 		Machine: func() trial.Machine { return project.Machine },
 		Close:   sync.OnceValue(func() error { defer engine.Close(); return project.Close(context.Background()) })}
-	b.Follow = func(_ context.Context, limits trial.Settings, soak func(*Testbed) error) error {
+	b.Follow = func(_ context.Context, limits trial.Settings, soak func(*testbed.Testbed) error) error {
 		project.FollowAdvice(project.Advise(limits))
 		return soak(b)
 	}
@@ -81,14 +82,15 @@ func (o Opener) openDocker(ctx context.Context, file scenarios.File, p Plan) (_ 
 		b.Warnings = []string{"the engine can't limit swap, so too little memory may pass: " +
 			"turn swap off on its machine"}
 	}
-	if err := b.setServices(project); err != nil {
+	if err := setServices(b, project); err != nil {
 		return nil, errors.Join(fault.BadInput(err), b.Close())
 	}
 	t := &dockerTrials{project: project}
 	t.Runner = runner.Runner{Workload: project, File: b.File, Goal: b.Goal, Watch: t.watch, SendsRare: p.Search,
 		Load: t.afterQuiet(runner.Rehearsed(project.Load)), QueryExtreme: p.QueryExtreme, Progress: o.Tell.Progress}
-	b.sender = &t.Runner
-	b.Runner = patientOnNodes(t, b.Goal, pause, o.Tell.Status)
+	b.Sender = &t.Runner
+	b.Runner = t
+	b.Runner = patientOnNodes(b, o.Tell.Status)
 	return b, nil
 }
 
@@ -117,7 +119,7 @@ func dockerPlan(
 }
 
 // setServices sets the goal. Several services are an application, in which each is a workload with one container.
-func (b *Testbed) setServices(project *container.Project) error {
+func setServices(b *testbed.Testbed, project *container.Project) error {
 	a, whole := trial.Application{Share: 1}, b.File
 	b.File.Workload.Containers = nil
 	for i, c := range whole.Workload.Containers {
@@ -130,7 +132,7 @@ func (b *Testbed) setServices(project *container.Project) error {
 		goal.Heaps, goal.FillsHeaps, goal.Pods = project.Heaps(i), true, 1
 		a.Workloads = append(a.Workloads, trial.Workload{Name: c.Name, Goal: goal, Today: goal.Before})
 		c.Name = project.NameOf(c.Name)
-		b.Members = append(b.Members, &Testbed{File: own, Goal: goal, Machine: b.Machine, Known: project.Configured(i)})
+		b.Members = append(b.Members, &testbed.Testbed{File: own, Goal: goal, Machine: b.Machine, Known: project.Configured(i)})
 		b.File.Workload.Containers = append(b.File.Workload.Containers, c)
 	}
 	if b.Goal = a.Goal(); len(b.Members) == 1 {

@@ -1,4 +1,6 @@
-package testbed
+// Package opener makes a workload ready for trials, wherever the workload runs, and restores it afterwards. Start with
+// Opener.Open.
+package opener
 
 import (
 	"context"
@@ -12,6 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
+	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -53,7 +56,7 @@ type Opener struct {
 
 // Open shows the plan, asks if the plan needs agreement, and returns the workload ready for its first trial. This is
 // the one place that tells a service, a worker, a Job and an application apart.
-func (o Opener) Open(ctx context.Context, s subject.Subject, p Plan) (_ *Testbed, err error) {
+func (o Opener) Open(ctx context.Context, s subject.Subject, p Plan) (_ *testbed.Testbed, err error) {
 	if p.QueryExtreme, err = o.queryExtreme(s.File); err != nil {
 		return nil, fault.BadInput(err)
 	}
@@ -72,7 +75,7 @@ func (o Opener) Open(ctx context.Context, s subject.Subject, p Plan) (_ *Testbed
 }
 
 // openService opens a workload that takes a load, wherever the workload runs.
-func (o Opener) openService(ctx context.Context, file scenarios.File, p Plan) (*Testbed, error) {
+func (o Opener) openService(ctx context.Context, file scenarios.File, p Plan) (*testbed.Testbed, error) {
 	switch file.Workload.Kind {
 	case scenarios.Simulated:
 		return Simulate(file), nil
@@ -81,7 +84,7 @@ func (o Opener) openService(ctx context.Context, file scenarios.File, p Plan) (*
 	case scenarios.Docker:
 		return o.openDocker(ctx, file, p)
 	case scenarios.Kubernetes:
-		return o.openCluster(ctx, file, p)
+		return o.onNodes(cluster.Open(ctx, o.Request(p), file))
 	}
 	return o.openURL(ctx, file, p)
 }
