@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/plimsoll/plimsoll/internal/apply/gitops"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/arguments"
 	"github.com/plimsoll/plimsoll/internal/session/event"
@@ -15,7 +16,7 @@ import (
 
 func (a *app) checkCommand() *cobra.Command {
 	var o sessionOptions
-	var config session.CheckConfig
+	config := session.CheckConfig{MakeDiff: gitops.Diff}
 	var failOn []string
 	c := &cobra.Command{
 		Use:   "check [MANIFESTS] [deploy/NAME] | FILE | FOLDER",

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/opener"
@@ -38,6 +39,10 @@ type CheckConfig struct {
 	BeforeImages []string
 	// Diff, unless it is empty, lets a search follow if a release needs higher values. That file then gets their diff.
 	Diff string
+	// MakeDiff is needed with Diff. The command sets it to gitops.Diff, so that a run imports no editor of Git.
+	MakeDiff func(
+		ctx context.Context, source, report string, set render.SetFlags, lookupEnv func(string) (string, bool),
+	) (string, error)
 	// FailOnTooLarge fails the check if a request or limit is far above what was used.
 	FailOnTooLarge bool
 	// MaxTime limits all trials; 0: baseline.DefaultTime.

@@ -35,7 +35,7 @@ func (c CheckConfig) findHigherValues(ctx context.Context, s *session, tested su
 	change := report.Check.Change
 	if err == nil && found.Judgement == trial.Pass {
 		path := filepath.Join(found.Folder, reportdir.ReportName)
-		change.Diff, err = s.diff(ctx, s.Next.Source, path)
+		change.Diff, err = c.MakeDiff(ctx, s.Next.Source, path, s.Release.SetFlags, s.LookupEnv)
 	} else if err == nil {
 		report.Check.AddFailedSearch(*found.Report.Result.Result)
 	}

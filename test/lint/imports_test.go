@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // mayImport lists what each package may import of ours, without "internal/". A folder inside it may import the same, unless it has
@@ -84,11 +86,11 @@ var mayImport = map[string][]string{
 	"production/prometheus": {"display/shell", "fault", "input", "observer/kube"},
 	"production":            {"sizing/runtimes", "fault", "input/recorded", "display/document", "display/printable", "production/prometheus", "production/live", "scenarios", "display/units", "trial", "trial/metric", "sizing/policy"},
 	"store/reportdir":       {"fault", "input", "store/oldkeys", "display/units", "scenarios", "trial", "sizing/baseline", "autoscaling", "autoscaling/replay", "sizing/capacity", "sizing/envelope", "store/runlog", "reports"},
-	"session": {"apply", "apply/gitops", "autoscaling", "display/redact", "display/units", "fault", "input",
-		"loadgen", "production", "production/live", "production/traffic", "render", "reports", "scenarios",
-		"session/cluster", "session/event", "session/evidence", "session/launch", "session/learn", "session/opener",
-		"session/runner", "session/subject", "session/survey", "session/testbed", "session/untested",
-		"sizing/baseline", "sizing/capacity", "sizing/envelope", "store/reportdir", "store/runlog", "trial", "tuner",
+	"session": {"autoscaling", "display/redact", "display/units", "fault", "loadgen", "production",
+		"production/live", "production/traffic", "render", "reports", "scenarios", "session/cluster",
+		"session/event", "session/evidence", "session/launch", "session/learn", "session/opener", "session/runner",
+		"session/subject", "session/survey", "session/testbed", "session/untested", "sizing/baseline",
+		"sizing/capacity", "sizing/envelope", "store/reportdir", "store/runlog", "trial", "tuner",
 		"workload/kube/deployed"},
 	"session/demo": {"fault", "scenarios", "session/event", "trial", "workload/container", "workload/local"},
 	"session/untested": {"fault", "kubernetes", "reports", "scenarios", "session/event", "session/subject",
@@ -263,6 +265,25 @@ func TestARunKnowsNoKubernetesTypes(t *testing.T) {
 			if strings.Contains(name, "k8s.io/") {
 				t.Errorf("%s imports %s: move that code to internal/workload/kube or internal/kubernetes", f.path, name)
 			}
+		}
+	}
+}
+
+// TestReadingAReleaseImportsNoEditor follows the imports to their end, which mayImport does not.
+func TestReadingAReleaseImportsNoEditor(t *testing.T) {
+	imported := map[string][]string{}
+	for _, f := range sources(t) {
+		if ours, _ := f.imports(); !f.test {
+			imported[f.dir] = append(imported[f.dir], ours...)
+		}
+	}
+	reached := []string{"session/arguments", "session/release", "render"}
+	for i := 0; i < len(reached); i++ {
+		for _, name := range imported[reached[i]] {
+			if name == "apply/gitops" || inside(name, "apply/gitops") {
+				t.Fatalf("%s imports %s, and is needed to read a release", reached[i], name)
+			}
+			reached = lists.AppendNew(reached, name)
 		}
 	}
 }

@@ -1,4 +1,4 @@
-package session
+package gitops
 
 import (
 	"context"
@@ -8,24 +8,24 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/apply"
-	"github.com/plimsoll/plimsoll/internal/apply/gitops"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/render"
 )
 
-// diff returns the patch that gives the manifests at source the values of the search that is saved at report. It is
+// Diff returns the patch that gives the manifests at source the values of the search that is saved at report. It is
 // what "apply --to --dry-run" prints. Without a source that can be edited, the current folder is searched.
-func (s *session) diff(ctx context.Context, source, report string) (string, error) {
+func Diff(
+	ctx context.Context, source, report string, set render.SetFlags, lookupEnv func(string) (string, bool),
+) (string, error) {
 	var diff strings.Builder
-	to := gitops.Config{SetFlags: s.Release.SetFlags, DryRun: true, LookupEnv: s.LookupEnv, Out: &diff,
-		Say: func(string) {}}
+	to := Config{SetFlags: set, DryRun: true, LookupEnv: lookupEnv, Out: &diff, Say: func(string) {}}
 	// A limit that stays has the room that the search measured, which may be less than apply's rule of thumb asks for.
 	to.Allow = []string{apply.AllowHeap}
 	if to.Path = source; source == "" || source == input.Stdin {
 		to.Path = "."
 	}
 	to.DiffFolder = folderOutsideGit(to.Path)
-	if err := gitops.Apply(ctx, to, []string{report}); err != nil {
+	if err := Apply(ctx, to, []string{report}); err != nil {
 		return "", err
 	}
 	if diff.Len() == 0 {
