@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"bytes"
 	"fmt"
 	"regexp"
 	"slices"
@@ -10,7 +9,6 @@ import (
 	"unicode/utf8"
 
 	"go.yaml.in/yaml/v4"
-	"golang.org/x/text/encoding/charmap"
 
 	"github.com/plimsoll/plimsoll/internal/input"
 )
@@ -132,33 +130,12 @@ type dataReader struct {
 
 func parseData(file string, text []byte, wanted []string) *dataReader {
 	d := &dataReader{data: &Data{File: file}, wanted: wanted}
-	if !utf8.Valid(text) {
-		line := firstLineNotUTF8(text)
-		// Western text hardly ever has bytes that happen to be UTF-8.
-		if bytes.ContainsFunc(text, func(c rune) bool { return c >= utf8.RuneSelf && c != utf8.RuneError }) {
-			d.problem(line, `this line is not UTF-8, and the file does not look like Windows-1252 either; save it as "CSV UTF-8"`)
-			return d
-		}
-		d.note(line, `this line is not UTF-8, so the file is read as Windows-1252; if its language is not Western European, save it as "CSV UTF-8"`)
-		text, _ = charmap.Windows1252.NewDecoder().Bytes(text) // every byte has a meaning there
-	}
 	if jsonLinesShape.MatchString(file) {
 		d.parseJSONLines(text)
 	} else {
 		d.parseCSV(text)
 	}
 	return d
-}
-
-func firstLineNotUTF8(text []byte) int {
-	number := 1
-	for line := range bytes.Lines(text) {
-		if !utf8.Valid(line) {
-			break
-		}
-		number++
-	}
-	return number
 }
 
 // maxDataProblems is per file: one mistake may make every line a problem.

@@ -63,7 +63,7 @@ func TestDataAsSpreadsheetsSaveIt(t *testing.T) {
 		"clean.csv":         {"id,first_name\n1,Ann\n2,Zoë\n", ""},
 		"semicolons.csv":    {"id;first_name;Price, net\n1;Ann;1,5\n2;Zoë;2,5", ""},
 		"tabs.tsv":          {"id\tfirst_name\n1\tAnn\n2\tZoë\n", ""},
-		"bars.CSV":          {"id|first_name\r1|Ann\r2|Zoë\r", ""},
+		"bars.CSV":          {"id|first_name\r\r\n1|Ann\r\r\n2|Zoë\r\r\n", ""},
 		"excel.txt":         {utf16("id\tfirst_name\r\n1\tAnn\r\n2\tZoë\r\n"), ""},
 		"packed.csv.gz":     {gzipped("\ufeffid,first_name\n1,Ann\n2,Zoë\n"), ""},
 		"sep.csv":           {"sep=;\nid;first_name\n1;Ann\n2;Zoë\n", ""},
@@ -74,7 +74,6 @@ func TestDataAsSpreadsheetsSaveIt(t *testing.T) {
 		"empty-rows.csv":    {"\nid,first_name\n1,Ann\n,\n\n2,Zoë\n,\n , \n", "empty-rows.csv:4: empty rows are left out: 3"},
 		"title.csv":         {"Customers, \"all\";\nas of;March\n;\nid;first_name\n1;Ann\n2;Zoë\n", "title.csv:4: this line is taken for the header"},
 		"joined.csv":        {"id,first_name\n1,Ann\n\ufeffid,first_name\n2,Zoë\n", "joined.csv:3: rows that repeat the header are left out: 1"},
-		"windows-1252.csv":  {"id,first_name\n1,Ann\n2,Zo\xeb\n", "windows-1252.csv:3: this line is not UTF-8, so the file is read as Windows-1252"},
 		"powershell.jsonl":  {utf16("{\"Id\": 1, \"First Name\": \"Ann\"}\r\n{\"First Name\": \"Zoë\", \"Id\": 2}\r\n"), ""},
 	} {
 		traffic, warnings, err := readTraffic("hits: [{name: a, body: '{{.id}} {{.first_name}}', data: "+name+"}]", map[string]string{name: test.text})
@@ -114,12 +113,14 @@ func TestDataOfTheLoginServesEveryHit(t *testing.T) {
 func TestDataThatIsRefused(t *testing.T) {
 	for text, want := range map[string]string{
 		"ann@example.com,planted-1\nbob@example.com,planted-2\n": "none of its first 20 lines has that name; is the header line missing?",
-		"name;idd\nAnn;1\n":            `{{.id}} is not a column of d.csv; did you mean "idd"?`,
-		"id,ID,id\n1,2,3\n":            "d.csv:1: columns 1 and 3 have the same name",
-		"Title\nid;name\n1;a;b\n":      `d.csv:3: 3 values; the header names 2 columns; put a value that holds ';' in quotes`,
-		"id,name\n1,24\" screen\n":     `d.csv:2: not CSV: bare " in non-quoted-field; put a value`,
-		"id,name\n1,Zoë\n2,Zo\xeb\n":   "d.csv:3: this line is not UTF-8",
-		"PK\x03\x04 saved as workbook": "d.csv: it is a zip archive or a workbook",
+		"name;idd\nAnn;1\n":                    `{{.id}} is not a column of d.csv; did you mean "idd"?`,
+		"id,ID,id\n1,2,3\n":                    "d.csv:1: columns 1 and 3 have the same name",
+		"Title\nid;name\n1;a;b\n":              `d.csv:3: 3 values; the header names 2 columns; put a value that holds ';' in quotes`,
+		"id,name\n1,24\" screen\n":             `d.csv:2: not CSV: bare " in non-quoted-field; put a value`,
+		"id,name\n1,Zoë\n2,Zo\xeb\n":           "d.csv: line 3 is not UTF-8 text; save the file as UTF-8",
+		"id,name\n1,Zo\xeb\n":                  "d.csv: line 2 is not UTF-8",
+		"id,name\r1,Ann\r":                     "d.csv: line 1 is ended by CR alone",
+		"PK\x03\x04\x14\x00 saved as workbook": "d.csv: line 1 is not text",
 	} {
 		_, _, err := readTraffic("hits: [{name: a, path: '/{{.id}}', data: d.csv}]", map[string]string{"d.csv": text})
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "planted") {
@@ -162,7 +163,7 @@ func TestTablesComeBack(t *testing.T) {
 func TestScenarioFileAsItIsSaved(t *testing.T) {
 	clean := fmt.Sprintf(trafficFile, "hits:\n    - name: a\n      body: |\n        one\n        two")
 	windows := strings.ReplaceAll(clean, "\n", "\r\n")
-	for _, saved := range []string{"\ufeff" + windows, utf16(windows), strings.ReplaceAll(clean, "\n", "\r"), gzipped(clean)} {
+	for _, saved := range []string{"\ufeff" + windows, utf16(windows), gzipped(clean)} {
 		if file, err := Read("s.yaml", []byte(saved), Environment{}); err != nil || file.Traffic.Hits[0].Body.Reveal() != "one\ntwo\n" {
 			t.Errorf("%.20q: %v", saved, err)
 		}

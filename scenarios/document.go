@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"unicode/utf8"
 
 	"go.yaml.in/yaml/v4"
 	"go.yaml.in/yaml/v4/plugin/loaderlimits"
@@ -21,6 +20,9 @@ const maxDepth = 64
 
 func parseDocument(file string, src []byte) (*yaml.Node, Errors) {
 	src, err := input.Decode(src, maxSize)
+	if notText, is := errors.AsType[input.NotTextError](err); is {
+		return nil, Errors{{File: file, Line: notText.Line, Column: notText.Column, Text: notText.Reason}}
+	}
 	if err != nil {
 		return nil, Errors{{File: file, Line: 1, Column: 1, Text: err.Error()}}
 	}
@@ -76,21 +78,16 @@ func syntaxProblem(file string, src []byte, err error) Problem {
 // unreadable finds the first forbidden character. Editors count line breaks other than LF differently, so
 // line numbers in messages would be wrong.
 func unreadable(src []byte) (Problem, bool) {
-	line, column := 1, 1
-	for rest := src; len(rest) > 0; column++ {
-		r, size := utf8.DecodeRune(rest)
-		p := Problem{Line: line, Column: column}
+	p := Problem{Line: 1}
+	for _, r := range string(src) {
+		p.Column++
 		switch {
-		case r == utf8.RuneError && size <= 1:
-			p.Text = "not UTF-8 text; save the file as UTF-8"
-			return p, true
 		case r == '\n':
-			line, column = line+1, 0
+			p = Problem{Line: p.Line + 1}
 		case !allowedRune(r):
 			p.Text = fmt.Sprintf("the character %U, which is not allowed in a scenario file", r)
 			return p, true
 		}
-		rest = rest[size:]
 	}
 	return Problem{}, false
 }

@@ -1,5 +1,5 @@
-// Package input opens the files that users bring. Whatever a file was saved with, its reader gets UTF-8 text whose lines end in
-// "\n", and never more of it than a stated limit.
+// Package input opens the files that users bring. It unpacks gzip, honours a byte order mark, and guesses no encoding.
+// A reader never gets more text than a stated limit.
 //
 // Errors of the functions that take a name say that name.
 package input

@@ -16,7 +16,6 @@ import (
 
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/encoding/unicode/utf32"
 )
 
 func gzipped(t testing.TB, text string) string {
@@ -51,16 +50,11 @@ func TestEveryWayToSaveGivesTheSameText(t *testing.T) {
 	for name, saved := range map[string]string{
 		"clean":               clean,
 		"CRLF":                windows,
-		"CR":                  strings.ReplaceAll(clean, "\n", "\r"),
-		"CR CR LF":            strings.ReplaceAll(clean, "\n", "\r\r\n"),
+		"UTF-8 with a mark":   "\ufeff" + windows,
 		"mixed":               strings.Replace(clean, "\n", "\r\n", 7),
 		"marks of many files": strings.ReplaceAll(clean, "id", "\ufeffid"),
 		"UTF-16LE":            in(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)),
 		"UTF-16BE":            in(unicode.UTF16(unicode.BigEndian, unicode.UseBOM)),
-		"UTF-16LE, no mark":   in(unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM)),
-		"UTF-16BE, no mark":   in(unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM)),
-		"UTF-32LE":            in(utf32.UTF32(utf32.LittleEndian, utf32.UseBOM)),
-		"UTF-32BE":            in(utf32.UTF32(utf32.BigEndian, utf32.UseBOM)),
 		"gzip":                gzipped(t, clean),
 		"gzip, joined":        gzipped(t, clean[:99]) + gzipped(t, clean[99:]),
 		"gzip of UTF-16":      gzipped(t, in(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM))),
@@ -76,16 +70,41 @@ func TestEveryWayToSaveGivesTheSameText(t *testing.T) {
 		if err != nil {
 			t.Fatal(name, err)
 		}
-		if got, err := io.ReadAll(stream); errors.Join(err, stream.Close()) != nil || string(got) != clean {
+		got, err := io.ReadAll(stream)
+		lines := strings.NewReplacer("\r\n", "\n", "\n\ufeff", "\n").Replace(string(got)) // a stream keeps its line ends
+		if errors.Join(err, stream.Close()) != nil || lines != clean {
 			t.Errorf("%s, as a stream: %.40q, %v", name, got, err)
 		}
 	}
 }
 
 func TestValuesStayWhole(t *testing.T) {
-	for _, text := range []string{"", "a", "a\nb\rc\n", "a\ufeffb", "caf\xe9\n\xef", "\x00\x00\x00\x00after a rotation"} {
+	for _, text := range []string{"", "a", "a\nb\rc\n", "a\ufeffb", "a\ufffdb"} {
 		if got, err := Decode([]byte(text), 100); err != nil || string(got) != text {
 			t.Errorf("%q became %q, %v", text, got, err)
+		}
+	}
+}
+
+func TestWhatIsNoTextIsRefusedAtItsPlace(t *testing.T) {
+	for name, c := range map[string]struct {
+		saved        string
+		line, column int
+		reason       string
+	}{
+		"Windows-1252":          {"id\r\nZoë, Zo\xeb\r\n", 2, 8, "not UTF-8"},
+		"invalid after a mark":  {"\ufeffid\nZo\xeb\n", 2, 3, "not UTF-8"},
+		"invalid in gzip":       {gzipped(t, "Zo\xeb"), 1, 3, "not UTF-8"},
+		"UTF-16 without a mark": {"i\x00d\x00\n\x00", 1, 2, "NUL byte"},
+		"UTF-32":                {"\xff\xfe\x00\x00i\x00\x00\x00", 1, 1, "NUL byte"},
+		"zip":                   {"PK\x03\x04\x14\x00\x08\xb5", 1, 6, "unpack an archive"},
+		"CR":                    {"id\r1\r2\r", 1, 3, "CR alone"},
+		"CR, and LF at the end": {"id\r1\r2\n", 1, 3, "CR alone"},
+	} {
+		text, err := Decode([]byte(c.saved), 100)
+		got, _ := errors.AsType[NotTextError](err)
+		if got.Line != c.line || got.Column != c.column || !strings.Contains(got.Reason, c.reason) || len(text) == 0 {
+			t.Errorf("%s: %q, %#v", name, text, err)
 		}
 	}
 }
@@ -94,13 +113,11 @@ func TestErrorsNameFileAndCause(t *testing.T) {
 	t.Chdir(t.TempDir())
 	packed := gzipped(t, strings.Repeat("line\n", 100))
 	for saved, want := range map[string]string{
-		"PK\x03\x04…":                           "f: it is a zip archive or a workbook",
-		"BZh91AY&SY…":                           "f: it is packed with bzip2",
-		packed[:len(packed)-9]:                  "f: it is gzip, but its end is missing",
-		packed + "and more text":                "f: it is gzip, but damaged",
-		strings.Repeat("x", 1025):               "f: it is larger than the limit of 1 KiB",
-		gzipped(t, strings.Repeat("x", 1025)):   "f: it is larger than the limit of 1 KiB",
-		strings.Repeat("x", 257) + "ustar\x00…": "f: it is a tar archive",
+		"id\nZo\xeb\n":                        "f: line 2 is not UTF-8 text; save the file as UTF-8",
+		packed[:len(packed)-9]:                "f: it is gzip, but its end is missing",
+		packed + "and more text":              "f: it is gzip, but damaged",
+		strings.Repeat("x", 1025):             "f: it is larger than the limit of 1 KiB",
+		gzipped(t, strings.Repeat("x", 1025)): "f: it is larger than the limit of 1 KiB",
 	} {
 		if _, err := ReadText(write(t, "f", saved), nil, 1024); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%.20q: %v, want %s", saved, err, want)
@@ -152,10 +169,9 @@ func FuzzText(f *testing.F) {
 		f.Add([]byte(seed))
 	}
 	f.Fuzz(func(t *testing.T, saved []byte) {
-		saved = append(saved, bytes.Repeat(saved, min(300/(len(saved)+1), 30))...) // past the head, which is read at once
-		want, wantErr := Decode(saved, 1<<16)
+		want, wantErr := decodeWhole(saved, 1<<16)
 		var got []byte
-		text, err := Text(iotest.OneByteReader(bytes.NewReader(saved)), 1<<16)
+		text, err := stream(iotest.OneByteReader(bytes.NewReader(saved)), 1<<16)
 		if err == nil {
 			got, err = io.ReadAll(text)
 		}

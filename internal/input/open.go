@@ -23,13 +23,14 @@ func Name(name string) string {
 	return name
 }
 
-// Open returns the file as a stream of text; see Text. Errors of Read do not name the file.
+// Open returns the file as a stream that is unpacked and decoded as by Decode. The stream keeps its line ends, and the
+// caller passes what it uses to CheckText. Errors of Read do not name the file.
 func Open(name string, stdin io.Reader, limit int64) (io.ReadCloser, error) {
 	file, err := open(name, stdin, limit)
 	if err != nil {
 		return nil, named(name, err)
 	}
-	text, err := Text(file, limit)
+	text, err := stream(file, limit)
 	if err != nil {
 		return nil, errors.Join(named(name, err), file.Close())
 	}
@@ -39,7 +40,7 @@ func Open(name string, stdin io.Reader, limit int64) (io.ReadCloser, error) {
 	}{text, file}, nil
 }
 
-// ReadText returns the whole file as text; see Text.
+// ReadText returns the whole file as text; see Decode.
 func ReadText(name string, stdin io.Reader, limit int64) ([]byte, error) {
 	saved, err := ReadBytes(name, stdin, limit)
 	if err != nil {

@@ -24,7 +24,7 @@ var ErrShared = errors.New("that would change too")
 // Set returns text with value at p in a document, counted from 0. It adds missing keys in the style of their neighbours, and
 // replaces an alias on the way by a copy. It reads its result again, and fails if any other value differs.
 func Set(text []byte, document int, p Path, value any) ([]byte, error) {
-	for mark, saved := range map[string]encoding.Encoding{"\xef\xbb\xbf": unicode.UTF8,
+	for mark, saved := range map[string]encoding.Encoding{"\xef\xbb\xbf": encoding.Nop,
 		"\xff\xfe": unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), "\xfe\xff": unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM)} {
 		if rest, ok := bytes.CutPrefix(text, []byte(mark)); ok {
 			decoded, err := saved.NewDecoder().Bytes(rest)

@@ -51,9 +51,9 @@ func (l *log) readLines(in *bufio.Reader) error {
 				_, err = in.ReadSlice('\n')
 			}
 		}
-		// A log that was emptied while it was open begins with zeros.
-		if line = bytes.TrimRight(bytes.TrimLeft(line, "\x00 "), " \t\r\n"); len(line) > 0 {
-			l.take(n, string(line))
+		// A log that was emptied while it was open begins with zeros. Joined files have a byte order mark each.
+		if line = bytes.TrimRight(bytes.TrimLeft(line, "\x00\ufeff "), " \t\r\n"); len(line) > 0 {
+			l.takeIfText(n, line)
 		}
 		if err == io.EOF {
 			return l.end()
@@ -74,7 +74,7 @@ func (l *log) readEntries(from io.Reader, inArray bool) error {
 		if err == nil && len(object) > maxLine {
 			l.refuse(n, errors.New("is over 1 MiB long"))
 		} else if err == nil {
-			l.take(n, string(object))
+			l.takeIfText(n, object)
 		}
 		return err
 	}
@@ -87,6 +87,21 @@ func (l *log) readEntries(from io.Reader, inArray bool) error {
 	}
 	return l.end()
 }
+
+// takeIfText takes a line, or counts the line as unreadable if it is no valid text. A client can put stray bytes into a
+// log, so one such line must not stop the others. The log of a live Pod was never saved, so all its lines are taken.
+func (l *log) takeIfText(n int64, line []byte) {
+	if notText, is := errors.AsType[input.NotTextError](input.CheckText(line)); is && l.live == nil {
+		l.refuse(n, notTextLine{notText.Reason})
+		return
+	}
+	l.take(n, string(line))
+}
+
+// notTextLine is the problem of a line that is no valid text.
+type notTextLine struct{ reason string }
+
+func (e notTextLine) Error() string { return "is " + e.reason }
 
 func (l *log) take(n int64, line string) {
 	if line[0] == '#' && l.traffic.pattern == nil {
@@ -155,6 +170,8 @@ func (l *log) end() error {
 	switch {
 	case l.calls == 0 && l.problem == nil:
 		return noCallError{errors.New("it is empty")}
+	case l.calls == 0 && errors.As(l.problem, &notTextLine{}):
+		return l.problem
 	case l.calls == 0 && (l.traffic.pattern != nil || errors.As(l.problem, &missingField{})):
 		return noCallError{fmt.Errorf("no call can be read: %w", l.problem)}
 	case l.calls == 0:

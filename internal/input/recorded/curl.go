@@ -32,7 +32,7 @@ const (
 )
 
 func (t *Traffic) readCurl(from io.Reader) error {
-	script, err := input.ReadAll(from, maxCommands)
+	script, err := readText(from, maxCommands)
 	if err != nil {
 		return err
 	}

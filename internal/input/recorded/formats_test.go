@@ -202,10 +202,21 @@ func TestEveryWayToSaveGivesTheSameFile(t *testing.T) {
 		for _, unit := range utf16.Encode([]rune(windows)) {
 			wide.Write([]byte{byte(unit), byte(unit >> 8)})
 		}
-		for _, saved := range []string{windows, packed.String(), wide.String(), strings.ReplaceAll(clean, "\n", "\r"), "\n\n" + clean} {
+		for _, saved := range []string{windows, packed.String(), wide.String(), "\n\n" + clean} {
 			if got := initFrom(t, Options{}, saved).everything(); got != want {
 				t.Errorf("%q gives\n%s\nwant\n%s", saved, got, want)
 			}
+		}
+	}
+}
+
+func TestStrayBytesCostOnlyTheirLine(t *testing.T) {
+	saved := common(0, "GET /a", 200) + common(1, "GET /caf\xe9", 400) + common(2, "GET /\x00", 400) +
+		"\ufeff" + common(3, "GET /b", 200)
+	got := initFrom(t, Options{}, saved).everything()
+	for _, want := range []string{"/a", "/b", "line 2 is not UTF-8 text"} {
+		if !strings.Contains(got, want) || strings.Contains(got, "caf") {
+			t.Errorf("want %q, and nothing of line 2:\n%s", want, got)
 		}
 	}
 }

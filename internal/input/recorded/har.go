@@ -62,6 +62,9 @@ type loose string
 
 func (l *loose) UnmarshalJSON(text []byte) error {
 	if text[0] == '"' {
+		if err := input.CheckText(text); err != nil {
+			return err
+		}
 		return json.Unmarshal(text, (*string)(l))
 	}
 	if *l = loose(text); *l == "null" || *l == "false" {
@@ -121,7 +124,10 @@ func (t *Traffic) readHAR(r io.Reader) error {
 			return eachMember(in, inLog)
 		})
 	})
+	var notText input.NotTextError
 	switch {
+	case errors.As(err, &notText):
+		return fmt.Errorf("the value before byte %d is %s", in.InputOffset(), notText.Reason)
 	case errors.As(err, &input.TooLargeError{}):
 		return fmt.Errorf("%w; save the HAR file without the content of replies", err)
 	case errors.Is(err, io.ErrUnexpectedEOF):

@@ -42,7 +42,7 @@ func loadOpenAPI(from io.Reader, path string) (doc *openapi3.T, err error) {
 			doc, err = nil, errors.New("it is not valid OpenAPI: an object in it is empty or null")
 		}
 	}()
-	text, err := input.ReadAll(from, maxOpenAPI)
+	text, err := readText(from, maxOpenAPI)
 	if err != nil {
 		return nil, err
 	}

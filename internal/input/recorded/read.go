@@ -98,6 +98,15 @@ func (t *Traffic) readFile(name string, stdin io.Reader) error {
 	return nil
 }
 
+// readText returns the rest of a file that is read whole, as checked text whose lines end in "\n".
+func readText(from io.Reader, limit int64) ([]byte, error) {
+	text, err := input.ReadAll(from, limit)
+	if err != nil {
+		return nil, err
+	}
+	return input.Decode(text, limit)
+}
+
 // noCallError says why a file that was read to its end gave no call.
 type noCallError struct{ error }
 
@@ -137,10 +146,10 @@ func (t *Traffic) read(text io.Reader, path string) error {
 }
 
 var (
-	openAPIStart = regexp.MustCompile(`(?m)^(?:["']?(?:openapi|swagger)["']? *: *["']?\d|(?:paths|components|definitions): *$)`)
+	openAPIStart = regexp.MustCompile(`(?m)^(?:["']?(?:openapi|swagger)["']? *: *["']?\d|(?:paths|components|definitions): *\r?$)`)
 	curlStart    = regexp.MustCompile(`(?m)^[ \t]*(?:[$>] +)?curl(?:\.exe)?\s`)
 	// jsonOverLines is an array of objects, or objects as jq prints them.
-	jsonOverLines = regexp.MustCompile(`^(?:\[\s*\{\s*"|\{[ \t]*\n)`)
+	jsonOverLines = regexp.MustCompile(`^(?:\[\s*\{\s*"|\{[ \t\r]*\n)`)
 )
 
 // firstKeys returns the keys in the two upper levels of the JSON object that head begins with, as "a" and "a.b".
@@ -150,7 +159,7 @@ func firstKeys(head []byte) map[string]bool {
 	// An error only ends the search: head is seldom a whole object.
 	_ = eachMember(in, func(outer string) error {
 		keys[outer] = true
-		if !bytes.HasPrefix(bytes.TrimLeft(head[in.InputOffset():], ": \t\n"), []byte("{")) {
+		if !bytes.HasPrefix(bytes.TrimLeft(head[in.InputOffset():], ": \t\r\n"), []byte("{")) {
 			return skip(in)
 		}
 		return eachMember(in, func(inner string) error {

@@ -1,6 +1,7 @@
 package recorded
 
 import (
+	"bytes"
 	"cmp"
 	"net/url"
 	"regexp"
@@ -262,11 +263,14 @@ func (s *secrets) cleanRest(c *call) {
 	if c.body == "" {
 		return
 	}
-	text, err := input.Decode([]byte(c.body), maxBody) // a body may be gzip, or UTF-16
-	if err != nil {
+	text, _ := input.Decode([]byte(c.body), maxBody) // a body may be gzip or UTF-16, and need not be text
+	if text == nil {
 		text = []byte(c.body)
 	}
 	found := s.find(c, "", string(text), 0)
+	if found == "" && bytes.IndexByte(text, 0) >= 0 { // UTF-16 without a mark has zeros between the letters of a secret
+		found = s.find(c, "", strings.ReplaceAll(string(text), "\x00", ""), 0)
+	}
 	path, _, _ := strings.Cut(strings.TrimSuffix(c.target, "/"), "?")
 	if last := path[strings.LastIndexByte(path, '/')+1:]; found == "" && logInPath.MatchString(last) && !s.spared(last) && c.body != "{}" {
 		found = last // whatever its fields are called

@@ -33,6 +33,7 @@ func TestNoSecretOfABodyIsWritten(t *testing.T) {
 		`{"query": "mutation { logIn(name: \"a\", password: \"@\") }"}`, `{"inner": "{\"apiKey\":\"@\"}"}`, `{"a": 1}` + "\n" + `{"secret": "@"}`,
 		"data=" + url.QueryEscape(`{"otp": "@"}`), "name: ann\npassword: @\n", `{"a": "` + madeUpJWT + `"}`, `{"db": "postgres://ann:@@db/x"}`,
 		"state=" + base64.URLEncoding.EncodeToString([]byte(`{"token":"`+madeUp+`"}`)), "\x82\xa8password\xb0@", packed.String(),
+		strings.Join(strings.Split(`{"password":"`+madeUp+`"}`, ""), "\x00") + "\x00", // UTF-16 without a mark
 	} {
 		if body != packed.String() {
 			body = strings.Replace(strings.Replace(body, "%40", madeUp, 1), "@", madeUp, 1)

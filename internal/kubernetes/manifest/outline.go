@@ -2,6 +2,7 @@ package manifest
 
 import (
 	"bytes"
+	"errors"
 	"maps"
 	"regexp"
 	"slices"
@@ -25,7 +26,7 @@ type Outline struct {
 // reports no mistakes, because the reader of each kind of file explains them better.
 func OutlineOf(saved []byte) Outline {
 	text, err := input.Decode(saved, input.MaxManifests)
-	if err != nil {
+	if err != nil && !errors.As(err, &input.NotTextError{}) {
 		return Outline{IsMalformed: true}
 	}
 	var outline Outline
