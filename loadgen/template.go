@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"uuid"
 
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -236,15 +237,10 @@ func (s *segment) number(v values) int64 { return s.low + int64(s.random(v)%s.sp
 
 // appendUUID writes version 4 (RFC 9562).
 func appendUUID(dst []byte, high, low uint64) []byte {
-	var b [16]byte
+	var b uuid.UUID
 	binary.BigEndian.PutUint64(b[:8], high&^0xf000|0x4000)
 	binary.BigEndian.PutUint64(b[8:], low&^(3<<62)|2<<62)
-	for i, part := range [][]byte{b[:4], b[4:6], b[6:8], b[8:10], b[10:]} {
-		if i > 0 {
-			dst = append(dst, '-')
-		}
-		dst = hex.AppendEncode(dst, part)
-	}
+	dst, _ = b.AppendText(dst) // it never fails
 	return dst
 }
 
