@@ -4,7 +4,8 @@ package lists
 import (
 	"math"
 	"slices"
-	"sync"
+
+	"golang.org/x/sync/errgroup"
 )
 
 // AppendNew appends those of more that all does not hold yet.
@@ -50,16 +51,15 @@ func Known(values []float64) int { return len(values) - Count(values, math.IsNaN
 // atOnce calls run at the same time.
 func Each[T any](all []T, atOnce int, do func(i int, entry T) error) []error {
 	errs := make([]error, len(all))
-	running := make(chan struct{}, atOnce)
-	var calls sync.WaitGroup
+	var calls errgroup.Group
+	calls.SetLimit(atOnce)
 	for i, entry := range all {
-		running <- struct{}{}
-		calls.Go(func() {
-			defer func() { <-running }()
+		calls.Go(func() error {
 			errs[i] = do(i, entry)
+			return nil
 		})
 	}
-	calls.Wait()
+	_ = calls.Wait() // the errors are in errs
 	return errs
 }
 
