@@ -2,7 +2,7 @@ package manifest
 
 import (
 	"bytes"
-	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"io"
@@ -52,9 +52,9 @@ func (d *document) cutJSON() (value []byte, isJSON bool, err error) {
 	if start == len(d.text) || d.text[start] != '{' && d.text[start] != '[' {
 		return nil, false, nil
 	}
-	in := json.NewDecoder(bytes.NewReader(d.text))
-	var skipped skip
-	if err := in.Decode(&skipped); err != nil {
+	in := jsontext.NewDecoder(bytes.NewReader(d.text),
+		jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+	if err := in.SkipValue(); err != nil {
 		return nil, false, nil
 	}
 	end := int(in.InputOffset())
@@ -65,11 +65,6 @@ func (d *document) cutJSON() (value []byte, isJSON bool, err error) {
 	d.text = d.text[:end]
 	return d.text, true, nil
 }
-
-// skip finds the end of a JSON value without a copy of it.
-type skip struct{}
-
-func (*skip) UnmarshalJSON([]byte) error { return nil }
 
 // checkYAML finds what the reader of Kubernetes passes over: text after the first value, keys that are given twice, and aliases that
 // multiply the text.

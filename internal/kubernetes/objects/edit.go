@@ -56,7 +56,7 @@ func (e *Edit) walk(p Path) (in map[string]any, path string, missing Path, value
 		if _, listed := Entry(k); listed {
 			return nil, "", nil, nil, fmt.Errorf("there is no %s", p[:i+1])
 		}
-		path += "/" + pointer.Replace(k)
+		path += Path{k}.String()
 		in, _ = at.(map[string]any)
 		if in == nil {
 			return nil, "", nil, nil, fmt.Errorf("%s is not a map", p[:i])

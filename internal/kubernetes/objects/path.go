@@ -1,38 +1,31 @@
 package objects
 
 import (
+	"encoding/json/jsontext"
 	"fmt"
+	"slices"
 	"strings"
 )
 
 // Path is the path of a value: keys of maps, and "[app]" for the list entry named app.
 type Path []string
 
-// JSON Pointer escapes (RFC 6901, section 3)
-var pointer = strings.NewReplacer("~", "~0", "/", "~1")
-
-var key = strings.NewReplacer("~1", "/", "~0", "~")
-
 // String is a JSON Pointer, but with names instead of list indexes.
 func (p Path) String() string {
-	var b strings.Builder
+	var pointer jsontext.Pointer
 	for _, k := range p {
-		b.WriteString("/" + pointer.Replace(k))
+		pointer = pointer.AppendToken(k)
 	}
-	return b.String()
+	return string(pointer)
 }
 
 func (p Path) MarshalText() ([]byte, error) { return []byte(p.String()), nil }
 
 func (p *Path) UnmarshalText(text []byte) error {
-	rest, ok := strings.CutPrefix(string(text), "/")
-	if !ok {
+	if !strings.HasPrefix(string(text), "/") {
 		return fmt.Errorf("%q is not a JSON Pointer", text)
 	}
-	*p = nil
-	for k := range strings.SplitSeq(rest, "/") {
-		*p = append(*p, key.Replace(k))
-	}
+	*p = slices.Collect(jsontext.Pointer(text).Tokens())
 	return nil
 }
 
