@@ -2,6 +2,7 @@ package manifest
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json/jsontext"
 	"errors"
 	"fmt"
@@ -10,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	nodes "go.yaml.in/yaml/v3"
+	nodes "go.yaml.in/yaml/v4"
 	strictjson "sigs.k8s.io/json"
 	"sigs.k8s.io/yaml"
 
@@ -77,7 +78,7 @@ func checkYAML(text []byte, warn func(line int, text string)) error {
 		return err
 	}
 	if err := in.Decode(&next); !errors.Is(err, io.EOF) {
-		return lineError{lastLine(&root) + 1, `text is left over after the object; put "---" between two objects, and indent all keys of one alike`}
+		return cmp.Or[error](err, lineError{next.Line, leftOver})
 	}
 	if top := root.Content[0]; len(repeated(top, "kind")) > 0 && len(repeated(top, "metadata")) > 0 {
 		return lineError{repeated(top, "kind")[0].Line, `a second object begins in the same document; put a line "---" between them`}
@@ -88,6 +89,8 @@ func checkYAML(text []byte, warn func(line int, text string)) error {
 	}
 	return nil
 }
+
+const leftOver = `text is left over after the object; put "---" between two objects, and indent all keys of one alike`
 
 // maxAliased is in bytes, and more than the API server takes for an object.
 const maxAliased = 4 << 20
@@ -126,13 +129,6 @@ func repeated(n *nodes.Node, only string) (keys []*nodes.Node) {
 	return keys
 }
 
-func lastLine(n *nodes.Node) int {
-	for len(n.Content) > 0 {
-		n = n.Content[len(n.Content)-1]
-	}
-	return n.Line
-}
-
 var yamlLine = regexp.MustCompile(`^yaml: (?:line (\d+): )?(.*)`)
 
 func (d *document) yamlError(err error) error {
@@ -140,13 +136,17 @@ func (d *document) yamlError(err error) error {
 	if errors.As(err, &at) || errors.As(err, &input.TooLargeError{}) {
 		return err
 	}
-	if found := yamlLine.FindStringSubmatch(at.text); found != nil {
+	if load, is := errors.AsType[*nodes.LoadError](err); is {
+		at = lineError{max(load.Mark.Line, 1), "not YAML: " + load.Message}
+	} else if found := yamlLine.FindStringSubmatch(at.text); found != nil {
 		line, _ := strconv.Atoi(found[1]) // 0 if it names none
 		at = lineError{max(line, 1), "not YAML: " + found[2]}
 	}
 	switch {
 	case strings.Contains(at.text, "exceeded max depth"):
 		at.text = errTooDeep.Error()
+	case strings.Contains(at.text, "expected <document start>"):
+		at.text = leftOver
 	case bytes.Contains(d.text, []byte("{{")):
 		// The library would quote the mapping that it took for a key.
 		at.text = `not YAML; this looks like a Helm template: give the output of "helm template"`
