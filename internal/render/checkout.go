@@ -219,7 +219,7 @@ func (c *Checkout) read(path string) {
 	if err == nil && !IsEncrypted(content) {
 		content, err = input.Decode(content, input.MaxManifests)
 	}
-	if err != nil {
+	if err != nil && !errors.As(err, &input.NotTextError{}) { // a checkout may hold other files in any encoding
 		if c.unread[path] = overLimit(err); isYAML(path) {
 			c.opaque[path] = c.unread[path]
 		}
