@@ -1,6 +1,7 @@
 package sources
 
 import (
+	"encoding/json/jsontext"
 	"fmt"
 	"slices"
 	"strings"
@@ -41,16 +42,16 @@ func indexedPath(p yamledit.Path, v any) yamledit.Path {
 }
 
 func pointer(p yamledit.Path) string {
-	var b strings.Builder
+	var joined jsontext.Pointer
 	for _, step := range p {
 		switch step.(type) {
 		case string, int:
-			b.WriteString("/" + strings.NewReplacer("~", "~0", "/", "~1").Replace(fmt.Sprint(step)))
+			joined = joined.AppendToken(fmt.Sprint(step))
 		default:
-			b.WriteString("/-")
+			joined = joined.AppendToken("-")
 		}
 	}
-	return b.String()
+	return string(joined)
 }
 
 // operationOn returns the last operation of a JSON patch whose value holds p, and how many steps of p lead to that value; 0: none.
