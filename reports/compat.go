@@ -106,7 +106,7 @@ func combinationNotes(k autoscaling.Combination) []string {
 
 // PatchCommand is the kubectl command that applies a patch saved as file. Users paste it, so it is empty if a name has
 // control characters.
-func PatchCommand(m ObjectPatch, file string) string {
+func PatchCommand(m autoscaling.Patch, file string) string {
 	target := strings.ToLower(m.Object.Kind) + " " + shell.Word(m.Object.Name)
 	if m.Object.Namespace != "" {
 		target += " -n " + shell.Word(m.Object.Namespace)
@@ -130,7 +130,7 @@ func PatchCommand(m ObjectPatch, file string) string {
 }
 
 // WithCommand has the command of a patch as a comment. A whole manifest needs none.
-func WithCommand(m ObjectPatch) string {
+func WithCommand(m autoscaling.Patch) string {
 	if m.How == autoscaling.Create {
 		return m.YAML
 	}

@@ -11,15 +11,15 @@ import (
 )
 
 // Differences writes a table like benchstat's: before, after, the change with its noise, p and n.
-func Differences(w io.Writer, all []Difference, style Style) error {
+func Differences(w io.Writer, all []baseline.Difference, style Style) error {
 	return write(w, differenceTable(all, true).Text(style.inner()))
 }
 
 // DifferencesJSON writes an array in base units.
-func DifferencesJSON(w io.Writer, all []Difference) error { return indented(w, all) }
+func DifferencesJSON(w io.Writer, all []baseline.Difference) error { return indented(w, all) }
 
 // DifferencesMarkdown writes the table for a merge request.
-func DifferencesMarkdown(w io.Writer, all []Difference) error {
+func DifferencesMarkdown(w io.Writer, all []baseline.Difference) error {
 	return write(w, differenceTable(all, true).Markdown())
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/sizing/capacity"
@@ -313,7 +314,7 @@ func envelopeStep(g trial.Goal, s trial.Step) string {
 }
 
 // Autoscalers are those that fit a capacity or an envelope; nil if there are none.
-func (r Run) Autoscalers() *Combination {
+func (r Run) Autoscalers() *autoscaling.Combination {
 	switch {
 	case r.Capacity != nil:
 		return r.Capacity.Autoscalers

@@ -151,7 +151,7 @@ func (r FleetRow) Workload() string {
 }
 
 // SetScanned takes over what a scan found of the workload. Prices must be set.
-func (r *FleetRow) SetScanned(w ScannedWorkload) {
+func (r *FleetRow) SetScanned(w ranking.Workload) {
 	r.Replicas, r.Containers = w.Replicas, nil
 	for _, c := range w.Containers {
 		r.Containers = append(r.Containers, FleetContainer{Name: c.Name, Requested: c.Resources,

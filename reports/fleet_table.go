@@ -207,8 +207,8 @@ func fleetHeadline(f Fleet) string {
 
 // fleetSaving has a sentence for each currency; empty if no saving is known.
 func fleetSaving(f Fleet) string {
-	savings := lists.Map(f.Rows, func(r FleetRow) Proposal {
-		return Proposal{Saving: r.Saving, Currency: r.Prices.Currency}
+	savings := lists.Map(f.Rows, func(r FleetRow) trial.Proposal {
+		return trial.Proposal{Saving: r.Saving, Currency: r.Prices.Currency}
 	})
 	asSentence := func(saving string) string { return "The new CPU and memory requests " + saving + "." }
 	return strings.Join(lists.Map(savingsByCurrency(savings), asSentence), " ")

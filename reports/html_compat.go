@@ -95,7 +95,7 @@ type requestData struct {
 }
 
 // TogetherLine is the verdict on the trial beside autoscalers, with the deciding check.
-func TogetherLine(x Coexistence, style Style) string {
+func TogetherLine(x autoscaling.Coexistence, style Style) string {
 	return fmt.Sprintf("with its autoscalers: %s: %s", style.apply(roleOf(x.Judgement), judgement(x.Judgement)), Clean(decidingCheck(x)))
 }
 

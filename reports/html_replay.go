@@ -47,7 +47,7 @@ type rehearsalData struct {
 }
 
 // ReplayHTML writes the page of a replay, which needs no network.
-func ReplayHTML(w io.Writer, r Replay) (err error) {
+func ReplayHTML(w io.Writer, r replay.Result) (err error) {
 	p := replayPage{Title: Clean(r.Workload.String()), Subtitle: "replay", Document: replayDocument(r), Manifest: copied(r.Manifest)}
 	d := replayData{Zone: r.History.From.Location().String(), Lines: map[string]rehearsalData{}}
 	for _, m := range r.Present.Timeline {

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 )
 
 // Name writes the workload as kubectl -o name does.
@@ -15,7 +17,7 @@ func Name(w io.Writer, r Run) error {
 }
 
 // ScanName writes a line like "shop deployment/web" for each workload, the most wasteful first.
-func ScanName(w io.Writer, r Ranking) error {
+func ScanName(w io.Writer, r ranking.Ranking) error {
 	var b strings.Builder
 	for _, row := range r.BySpare {
 		b.WriteString(workloadName(row) + "\n")

@@ -285,7 +285,7 @@ func changesOf(p trial.Proposal) string {
 }
 
 // ProposalOf has the values of a confirmed search. known is what production has shown of the workload; it may be empty.
-func ProposalOf(r Run, known Proposal) Proposal {
+func ProposalOf(r Run, known trial.Proposal) trial.Proposal {
 	result, _ := r.ended()
 	p := known
 	p.Made, p.Origin, p.Confirmed, p.Missing, p.WorthATest = r.Started, r.Origin, result.Verified, "", nil

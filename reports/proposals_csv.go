@@ -8,11 +8,12 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // ScanCSV writes the proposals of a scan for a spreadsheet.
-func ScanCSV(w io.Writer, r Ranking) error { return proposalsCSV(w, r.Proposals) }
+func ScanCSV(w io.Writer, r ranking.Ranking) error { return proposalsCSV(w, r.Proposals) }
 
 // FleetCSV writes the values of a fleet for a spreadsheet.
 func FleetCSV(w io.Writer, f Fleet) error {

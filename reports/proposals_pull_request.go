@@ -16,7 +16,7 @@ import (
 
 // ProposalsTitle returns the title of a pull request for several workloads. It names the cluster and the risks that
 // the new values remove, because a reviewer sees only the title in a list.
-func ProposalsTitle(all []Proposal) string {
+func ProposalsTitle(all []trial.Proposal) string {
 	var killed, atRisk []string
 	for _, p := range all {
 		switch {
@@ -46,10 +46,10 @@ func ProposalsTitle(all []Proposal) string {
 
 // ProposalsPullRequest writes the text of a pull request for several workloads. A host cuts a long text at its end, so
 // the total and the risks come first.
-func ProposalsPullRequest(w io.Writer, all []Proposal) error {
+func ProposalsPullRequest(w io.Writer, all []trial.Proposal) error {
 	all = slices.SortedStableFunc(slices.Values(all), trial.ByWeight)
-	risks := byText(all, func(p Proposal) []string { return p.Risks })
-	warnings := byText(all, func(p Proposal) []string { return append(rolloutOf(p), warningTexts(p)...) })
+	risks := byText(all, func(p trial.Proposal) []string { return p.Risks })
+	warnings := byText(all, func(p trial.Proposal) []string { return append(rolloutOf(p), warningTexts(p)...) })
 	return write(w, pullRequestHead(all).Markdown()+
 		MarkdownList("Risks today", risks)+
 		MarkdownList("Before you merge", warnings)+
@@ -64,7 +64,7 @@ func MarkdownList(title string, items []string) string {
 	return "\n### " + title + "\n\n- " + strings.Join(lists.Map(items, document.Escape), "\n- ") + "\n"
 }
 
-func pullRequestHead(all []Proposal) document.Document {
+func pullRequestHead(all []trial.Proposal) document.Document {
 	d := document.Document{Verdict: "New requests and limits for " + units.Count(len(all), "workload")}
 	if total := totalSaving(all); total != "" {
 		d.Why = append(d.Why, "In total, the new CPU and memory requests "+total+".")
@@ -82,11 +82,11 @@ func pullRequestHead(all []Proposal) document.Document {
 	return d
 }
 
-func countTested(all []Proposal) int {
-	return lists.Count(all, func(p Proposal) bool { return p.Confirmed })
+func countTested(all []trial.Proposal) int {
+	return lists.Count(all, func(p trial.Proposal) bool { return p.Confirmed })
 }
 
-func clustersOf(all []Proposal) (clusters []string) {
+func clustersOf(all []trial.Proposal) (clusters []string) {
 	for _, p := range all {
 		if p.Origin != nil && p.Origin.Context+p.Origin.Server != "" {
 			clusters = lists.AppendNew(clusters, Clean(cmp.Or(p.Origin.Context, p.Origin.Server)))
@@ -96,7 +96,7 @@ func clustersOf(all []Proposal) (clusters []string) {
 }
 
 // EvidenceOf says in which clusters and on which days the usage was seen; it is empty if that is not known.
-func EvidenceOf(all ...Proposal) (sentences []string) {
+func EvidenceOf(all ...trial.Proposal) (sentences []string) {
 	const date = "2006-01-02"
 	var days []string
 	for _, p := range all {
@@ -119,7 +119,7 @@ func EvidenceOf(all ...Proposal) (sentences []string) {
 }
 
 // byText has each text once, behind the workloads that it is about.
-func byText(all []Proposal, textsOf func(Proposal) []string) []string {
+func byText(all []trial.Proposal, textsOf func(trial.Proposal) []string) []string {
 	texts, about := groupedTexts(all, textsOf)
 	return lists.Map(texts, func(text string) string {
 		if len(all) > 1 && len(about[text]) == len(all) {
@@ -130,7 +130,7 @@ func byText(all []Proposal, textsOf func(Proposal) []string) []string {
 }
 
 // rolloutOf is empty for a kind whose new Pods usually start before the old ones end.
-func rolloutOf(p Proposal) []string {
+func rolloutOf(p trial.Proposal) []string {
 	const onDelete = " With the update strategy OnDelete, a Pod changes only when you delete it."
 	switch p.Kind {
 	case "StatefulSet":
@@ -143,7 +143,7 @@ func rolloutOf(p Proposal) []string {
 }
 
 // newValuesTable has one row for each value that changes. A workload's name and saving are in its first row.
-func newValuesTable(all []Proposal) document.Table {
+func newValuesTable(all []trial.Proposal) document.Table {
 	t := document.Table{Head: []string{"Workload", "Setting", "Now", "New", "Why", "Saves a month"}}
 	t.Amounts = true
 	t.Words = []int{1, 4}

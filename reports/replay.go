@@ -18,7 +18,7 @@ import (
 const replayVersion = 1
 
 // ReplayJSON has all that the page shows.
-func ReplayJSON(w io.Writer, r Replay) error {
+func ReplayJSON(w io.Writer, r replay.Result) error {
 	return indented(w, struct {
 		SchemaVersion int `json:"schema_version"`
 		replay.Result
@@ -26,7 +26,7 @@ func ReplayJSON(w io.Writer, r Replay) error {
 }
 
 // ReplayManifest writes the suggested HPA or ScaledObject, or nothing if there is none.
-func ReplayManifest(w io.Writer, r Replay) error {
+func ReplayManifest(w io.Writer, r replay.Result) error {
 	if r.Manifest == nil {
 		return nil
 	}
@@ -34,12 +34,12 @@ func ReplayManifest(w io.Writer, r Replay) error {
 }
 
 // ReplayText writes a replay for a terminal, with its details.
-func ReplayText(w io.Writer, r Replay, style Style) error {
+func ReplayText(w io.Writer, r replay.Result, style Style) error {
 	return write(w, replayDocument(r).Verbose(style.inner()))
 }
 
 // ReplaySummary writes what ReplayText does, without the details.
-func ReplaySummary(w io.Writer, r Replay, style Style) error {
+func ReplaySummary(w io.Writer, r replay.Result, style Style) error {
 	return write(w, replayDocument(r).Text(style.inner()))
 }
 

@@ -141,17 +141,17 @@ func scanDocument(r ranking.Ranking, rows int) document.Document {
 }
 
 // Scan writes the first workloads of each ranking for a terminal.
-func Scan(w io.Writer, r Ranking, style Style) error {
+func Scan(w io.Writer, r ranking.Ranking, style Style) error {
 	return write(w, scanDocument(r, scanRows).Text(style.inner()))
 }
 
 // ScanWide writes what Scan does, with all workloads.
-func ScanWide(w io.Writer, r Ranking, style Style) error {
+func ScanWide(w io.Writer, r ranking.Ranking, style Style) error {
 	return write(w, scanDocument(r, math.MaxInt).Text(style.inner()))
 }
 
 // ScanJSON writes the whole ranking.
-func ScanJSON(w io.Writer, r Ranking) error {
+func ScanJSON(w io.Writer, r ranking.Ranking) error {
 	couldSave, _ := testCouldSave(r.Proposals)
 	saved, added := sumsOf(r.Proposals)
 	return indented(w, struct {
@@ -166,12 +166,12 @@ func ScanJSON(w io.Writer, r Ranking) error {
 }
 
 // ScanMarkdown writes a ranking for a merge request or an issue.
-func ScanMarkdown(w io.Writer, r Ranking) error {
+func ScanMarkdown(w io.Writer, r ranking.Ranking) error {
 	return write(w, scanDocument(r, scanRows).Markdown())
 }
 
 // ScanHTML writes a page that needs no network.
-func ScanHTML(w io.Writer, r Ranking) error {
+func ScanHTML(w io.Writer, r ranking.Ranking) error {
 	if len(r.Proposals) > 0 {
 		return writeScanPage(w, r)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // scanFormat is the number of the shape of scan.json.
@@ -22,7 +23,7 @@ const scanFormat = 1
 var ErrNoScan = errors.New("it is not the result of a scan")
 
 // ReadScan reads the proposals of what ScanJSON wrote.
-func ReadScan(text []byte) ([]Proposal, error) {
+func ReadScan(text []byte) ([]trial.Proposal, error) {
 	var head struct {
 		Format int `json:"scan_format"`
 	}
@@ -33,7 +34,7 @@ func ReadScan(text []byte) ([]Proposal, error) {
 		return nil, fmt.Errorf("it has format %d, and this version reads %d; upgrade plimsoll", head.Format, scanFormat)
 	}
 	var scan struct {
-		Proposals []Proposal `json:"proposals"`
+		Proposals []trial.Proposal `json:"proposals"`
 	}
 	err := json.Unmarshal(text, &scan)
 	return scan.Proposals, err
@@ -73,13 +74,14 @@ func addProposals(d *document.Document, r ranking.Ranking, rows int) {
 }
 
 // sharedWarnings has each warning once, behind the first workload that it is about.
-func sharedWarnings(all []Proposal) []string {
+func sharedWarnings(all []trial.Proposal) []string {
 	texts, about := groupedTexts(all, warningTexts)
 	return lists.Map(texts, func(text string) string { return firstAndMore(about[text]) + ": " + text })
 }
 
 // groupedTexts has each text once, and the names of the workloads that have it.
-func groupedTexts(all []Proposal, textsOf func(Proposal) []string) (texts []string, about map[string][]string) {
+func groupedTexts(all []trial.Proposal, textsOf func(trial.Proposal) []string) (texts []string,
+	about map[string][]string) {
 	about = map[string][]string{}
 	for _, p := range all {
 		for _, text := range textsOf(p) {
@@ -90,7 +92,7 @@ func groupedTexts(all []Proposal, textsOf func(Proposal) []string) (texts []stri
 }
 
 // sumsOf are what the requests that fall save in a month, and what those that rise add.
-func sumsOf(all []Proposal) (saved, added float64) {
+func sumsOf(all []trial.Proposal) (saved, added float64) {
 	for _, p := range all {
 		if p.Saving != nil {
 			saved, added = saved+*p.Saving+p.Added, added+p.Added
@@ -122,7 +124,7 @@ func afterProposals(r ranking.Ranking) (steps []document.Step) {
 	}
 	tune := "plimsoll tune" + where + " --max-time 2h" + contextFlag(Clean(r.Reading.Context)) + r.Flags
 	steps = command(tune, "load-tests copies, first where that is worth its time")
-	if r.Saved != "" && slices.ContainsFunc(r.Proposals, func(p Proposal) bool { return len(p.Changed()) > 0 }) {
+	if r.Saved != "" && slices.ContainsFunc(r.Proposals, func(p trial.Proposal) bool { return len(p.Changed()) > 0 }) {
 		line := "plimsoll apply " + shell.Word(r.Saved) + " --to . --branch new-sizes --allow untested"
 		steps = append(steps, document.Step{Command: line, Text: "commits them untested; run it in your Git checkout"})
 	}

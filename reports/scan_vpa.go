@@ -40,7 +40,7 @@ func millicores(m scenarios.MilliCPU) string { return units.Cores(m.Cores()) }
 // vpaHint is empty unless the cluster could gather more recommendations.
 func vpaHint(r ranking.Ranking) string {
 	missing := len(slices.DeleteFunc(r.Reading.MissingVPAs(), func(v ranking.VPA) bool {
-		return slices.ContainsFunc(r.Proposals, func(p Proposal) bool {
+		return slices.ContainsFunc(r.Proposals, func(p trial.Proposal) bool {
 			return p.Missing == "" && p.Namespace == v.Namespace && p.Kind == v.TargetKind && p.Name == v.TargetName
 		})
 	}))
@@ -51,7 +51,7 @@ func vpaHint(r ranking.Ranking) string {
 }
 
 // ScanVPAs writes a VerticalPodAutoscaler in mode Off for each workload that has none.
-func ScanVPAs(w io.Writer, r Ranking) error {
+func ScanVPAs(w io.Writer, r ranking.Ranking) error {
 	var b strings.Builder
 	missing := r.Reading.MissingVPAs()
 	switch {

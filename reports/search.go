@@ -53,7 +53,7 @@ func basisFact(r Run) []string {
 		return nil
 	}
 	var both []string
-	p := ProposalOf(r, Proposal{})
+	p := ProposalOf(r, trial.Proposal{})
 	for _, v := range p.Values {
 		if v.RestsOn == trial.OnBoth {
 			both = append(both, qualifiedName(p, v))

@@ -66,9 +66,11 @@ func TestWhatWeakensAVerdictIsInItsFirstLine(t *testing.T) {
 		"only for assumed traffic":       func(r *Run) { r.File.Traffic.Assumed = []string{scenarios.AssumedRate} },
 		"they may be larger than needed": func(r *Run) { r.Result.Result.Outcome = trial.BudgetSpent },
 		"the HPA's target is not tested": func(r *Run) { r.Trials = append(r.Trials, trial.Trial{Step: trial.Step{Purpose: trial.Scaling}}) },
-		"the trial with the autoscalers": func(r *Run) { r.Compat.Coexistence = &Coexistence{Judgement: trial.Fail} },
-		"production was not compared":    func(r *Run) { r.Production = &trial.Production{Lines: []string{"not compared"}} },
-		"the cluster's settings have":    func(r *Run) { r.Result.Result.Conflicts = []trial.Conflict{{Rule: "R15"}} },
+		"the trial with the autoscalers": func(r *Run) {
+			r.Compat.Coexistence = &autoscaling.Coexistence{Judgement: trial.Fail}
+		},
+		"production was not compared": func(r *Run) { r.Production = &trial.Production{Lines: []string{"not compared"}} },
+		"the cluster's settings have": func(r *Run) { r.Result.Result.Conflicts = []trial.Conflict{{Rule: "R15"}} },
 	} {
 		r := healthyRun()
 		weaken(&r)
@@ -88,7 +90,7 @@ func TestOnlyUsableValuesLeadToApply(t *testing.T) {
 		"assumed":       {func(r *Run) { r.File.Traffic.Assumed = []string{scenarios.AssumedPath} }, false},
 		"a conflict":    {func(r *Run) { r.Result.Result.Conflicts = []trial.Conflict{{New: true}} }, false},
 		"it grows":      {func(r *Run) { setGrowth(*r, trial.Grows) }, false},
-		"the HPA fails": {func(r *Run) { r.Compat.Coexistence = &Coexistence{Judgement: trial.Fail} }, false},
+		"the HPA fails": {func(r *Run) { r.Compat.Coexistence = &autoscaling.Coexistence{Judgement: trial.Fail} }, false},
 	} {
 		r := healthyRun()
 		r.File.Workload.Kind = scenarios.Kubernetes
@@ -115,7 +117,7 @@ func TestEachTroubleStandsOnce(t *testing.T) {
 			r.Compat.Findings = []autoscaling.Finding{{Rule: "R5", Severity: autoscaling.Warning, Why: "the HPA is late", Untested: true}}
 		},
 		"web-2 was resized": func(r *Run) {
-			r.Compat.Coexistence = &Coexistence{Judgement: trial.Fail,
+			r.Compat.Coexistence = &autoscaling.Coexistence{Judgement: trial.Fail,
 				Checks: []autoscaling.Check{{Judgement: trial.Fail, Why: "Pod web-2 was resized"}}}
 		},
 		"drift": func(r *Run) {

@@ -24,6 +24,9 @@ const (
 	forecastHorizon = 24 * time.Hour
 	// leastBesideGarbage is the slowest leak, in bytes an hour, that shows in memory which also holds garbage.
 	leastBesideGarbage = 200 * mebibyte
+	// LeastLeak is the slowest growth of memory, in bytes an hour, that a soak of some minutes at its own rate tells
+	// from a healthy service.
+	LeastLeak = 30 * mebibyte
 )
 
 // leakRules has what differs between the kinds. A rise by less than leastRise is noise, and less than leastPerHour is

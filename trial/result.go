@@ -170,26 +170,6 @@ func (r *Result) AddCaveats(soak Trial) {
 	}
 }
 
-// KeepMemory gives a container the memory request and limit of c instead of those that were found.
-//
-// Deprecated: a search keeps today's memory by itself, as one of its floors.
-func (r *Result) KeepMemory(c ContainerSettings, why string) {
-	r.Settings, r.Tested, r.Evidence = slices.Clone(r.Settings), slices.Clone(r.Tested), slices.Clone(r.Evidence)
-	for _, settings := range []Settings{r.Settings, r.Tested} {
-		for i := range settings {
-			if settings[i].Container == c.Container {
-				settings[i].MemoryRequest, settings[i].MemoryLimit = c.MemoryRequest, c.MemoryLimit
-			}
-		}
-	}
-	for i := range r.Evidence {
-		if e := &r.Evidence[i]; e.Limit == (Limit{c.Container, Memory}) {
-			e.Recommended, e.Request = int64(c.MemoryLimit), int64(c.MemoryRequest)
-			e.LimitReason, e.RequestReason = "not lowered: "+why, "not lowered: "+why
-		}
-	}
-}
-
 // Startup is the time until Ready.
 type Startup struct {
 	// Took with the settings of the result, Ample with ample limits, Allowed by the scenario file. 0: not known.

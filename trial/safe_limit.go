@@ -80,12 +80,6 @@ func (s Stall) Outcome() string {
 		stall, s.Failure, units.Count(s.InFlight, "request"), remedy)
 }
 
-// Exceeds reports whether limit is known to be too low. A limit of 0 is not set.
-func (s SafeLimit) Exceeds(limit scenarios.Bytes) bool {
-	guessed := s.Stall != nil && s.Stall.Unmeasured != "" && !s.Stall.Killed
-	return limit > 0 && limit < s.Least && !guessed
-}
-
 // Sentences name the lowest safe limit, and say how the recommended limit does in a stall. A limit of 0 is not set.
 // of is like " of app", or empty if the container is clear.
 func (s SafeLimit) Sentences(of string, limit scenarios.Bytes) []string {

@@ -132,14 +132,6 @@ func (u Unsettled) Outgrows(goal Goal, step Step) bool {
 		u.Level+(u.Level-filled)*goal.Tuning.Headroom.Memory/2 > float64(limit)
 }
 
-// IsNewLeak reports whether memory grows steadily, faster than Step.GrowthAllowed, and after a service's warm-up.
-//
-// Deprecated: No check sets GrowthAllowed. Use Goal.JudgeLeaks.
-func (u Unsettled) IsNewLeak(step Step, after time.Duration) bool {
-	allowed, known := step.GrowthAllowed[u.Container]
-	return known && u.Steady && u.Metric == metric.MemoryUse && u.PerHour > allowed && after >= leastSoak
-}
-
 // Risk is false for a service that still gets faster.
 func (u Unsettled) Risk() bool { return u.Metric != metric.CPUUse || u.PerHour > 0 }
 

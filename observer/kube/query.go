@@ -58,13 +58,6 @@ func (p *Prometheus) QueryExtreme(ctx context.Context, expression string, smalle
 	return 0, p.failed(expression, errors.New("it had no value in that time"))
 }
 
-// Worst is the earlier name of QueryExtreme.
-//
-// Deprecated: Use QueryExtreme.
-func (p *Prometheus) Worst(ctx context.Context, expression string, smallest bool, from, to time.Time) (float64, error) {
-	return p.QueryExtreme(ctx, expression, smallest, from, to)
-}
-
 // samples returns the raw samples that a range selector matches.
 func (p *Prometheus) samples(ctx context.Context, selector string) (model.Matrix, error) {
 	value, err := p.ask(ctx, selector)

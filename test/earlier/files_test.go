@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/plimsoll/plimsoll/internal/autoscaling/replay"
+	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/reports"
@@ -125,7 +127,7 @@ func TestFleetsOpenWhole(t *testing.T) {
 	}
 }
 
-func openScan(t *testing.T, run string) (scan reports.Ranking) {
+func openScan(t *testing.T, run string) (scan ranking.Ranking) {
 	t.Helper()
 	stored := Read(t, run, "scan.json")
 	err := json.Unmarshal(stored, &scan)
@@ -181,7 +183,7 @@ func TestFindingsAndReplaysOpenWhole(t *testing.T) {
 		writesAll(t, stored, findings.Workloads, reports.FindingsJSON)
 	}
 	for _, name := range RunsWith(t, "replay.json") {
-		var replay reports.Replay
+		var replay replay.Result
 		stored := decode(name, "replay.json", &replay)
 		writesAll(t, stored, replay, reports.ReplayJSON)
 	}

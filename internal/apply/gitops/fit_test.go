@@ -4,7 +4,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/sizing/envelope"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -20,7 +22,7 @@ spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, maxRe
 func TestCheckoutSharesTheRefusalsOfACluster(t *testing.T) {
 	needs := func(pods int) func(*reports.Run) {
 		return func(r *reports.Run) {
-			r.Result.Result.Replicas, r.Envelope = pods, &reports.Envelope{ScaledBy: "HPA web"}
+			r.Result.Result.Replicas, r.Envelope = pods, &envelope.Envelope{ScaledBy: "HPA web"}
 		}
 	}
 	for name, x := range map[string]struct {
@@ -32,7 +34,7 @@ func TestCheckoutSharesTheRefusalsOfACluster(t *testing.T) {
 		"the HPA allows enough":       {webManifest + upToThree, needs(3), "", ""},
 		"no HPA keeps the Pods":       {webManifest, needs(7), "autoscalers", "the peak needs 7"},
 		"the trial with autoscalers failed": {webManifest, func(r *reports.Run) {
-			r.Compat = &reports.Compat{Coexistence: &reports.Coexistence{Judgement: trial.Fail}}
+			r.Compat = &reports.Compat{Coexistence: &autoscaling.Coexistence{Judgement: trial.Fail}}
 		}, "autoscalers", "autoscalers"},
 		"an autoscaler that must change is missing": {webManifest, func(r *reports.Run) {
 			r.Result.Result.Autoscalers = []trial.AutoscalerChange{{Kind: "HorizontalPodAutoscaler", Name: "web"}}

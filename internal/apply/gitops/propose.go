@@ -17,6 +17,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/ci"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // proposer edits a copy of the base branch as the remote has it, whatever the checkout holds. Without a pull request,
@@ -195,7 +196,7 @@ func description(r change, e sources.Edit) (string, error) {
 	}
 	var err error
 	if p := r.results[0].Untested(); p != nil {
-		err = reports.ProposalsPullRequest(&b, []reports.Proposal{*p})
+		err = reports.ProposalsPullRequest(&b, []trial.Proposal{*p})
 	} else {
 		err = reports.PullRequest(&b, r.report)
 	}

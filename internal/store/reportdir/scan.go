@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
@@ -47,7 +48,7 @@ func CheckLatestScan(path string) error {
 }
 
 // SaveScan keeps a scan in a folder of its own, apart from the runs, and sets r.Saved.
-func (d Dir) SaveScan(r *reports.Ranking) (folder string, err error) {
+func (d Dir) SaveScan(r *ranking.Ranking) (folder string, err error) {
 	if folder, err = Dir(filepath.Join(string(d), scansName)).New(); err != nil {
 		return "", err
 	}
