@@ -33,6 +33,8 @@ type Fleet struct {
 	Version string    `json:"plimsoll"`
 	Command string    `json:"command"`
 	Started time.Time `json:"started"`
+	// ProgramSHA256 is the hash of the program that began the run. It is empty if that program is not known.
+	ProgramSHA256 string `json:"plimsoll_sha256,omitempty"`
 	// Folder has the scenario files. Selector chooses among the workloads of Namespace; both are empty without -l, -n
 	// and -A. Namespace is "*" for all.
 	Folder    string `json:"folder"`

@@ -81,9 +81,8 @@ func (s *search) readSettling(t *trial.Trial) (settled bool) {
 		return false
 	}
 	if t.Step.Settle == nil {
-		// An earlier version ended an open soak after two minutes. That says nothing of the plateau.
 		s.readLongSoak(t)
-		k.shown = k.shown || !s.goal.MayGoOn(t.Step.Scenario) && t.Step.Purpose != trial.Room
+		k.shown = k.shown || (!s.goal.MayGoOn(t.Step.Scenario) && t.Step.Purpose != trial.Room)
 		return k.shown
 	}
 	for i := range s.limits {

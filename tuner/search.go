@@ -61,7 +61,6 @@ func newSearch(goal trial.Goal, trials []trial.Trial) *search {
 			s.stalls = append(s.stalls, t)
 		case t.Verdict.Judgement == trial.Inconclusive, s.onlySetsStandard(t):
 		case s.firstPass != nil && t.Step.MeasuresStandard():
-		case t.Step.Purpose == "repeat", t.Step.Purpose == trial.Room && !t.Step.Whole: // short trials of earlier versions
 		case s.firstPass == nil:
 			s.readBegin(t)
 		case t.Step.Purpose == trial.Validate && t.Verdict.Judgement == trial.Fail: // an earlier result no longer holds: the search begins anew
@@ -125,7 +124,7 @@ func (s *search) readBegin(t *trial.Trial) {
 func (s *search) readProbe(t *trial.Trial) {
 	l, value := s.limitOf(t.Step.Change.Limit), t.Step.Change.To
 	switch other := s.killedBeside(l, t); {
-	case l.collects && t.Number < l.readIn: // an earlier version bisected the JVM's limit
+	case l.collects && t.Number < l.readIn: // the limit was bisected before the JVM's process could be read
 	case other != nil:
 		other.raise(t, 1)
 	case t.Verdict.Judgement == trial.Fail && !l.explains(t) && l.retry != value:

@@ -48,7 +48,6 @@ func (s *search) readSoak(t *trial.Trial) {
 		k.unsettled = []trial.Unsettled{leak}
 		k.leak = &leak
 		k.growing = true
-	case len(t.Step.TightHeaps) > 0: // an earlier version ran it, and not as production does
 	case t.Step.Purpose == trial.Room && k.unexplained > 1:
 		if k.unexplained, k.ampleFailed = 0, !passed; passed {
 			s.raiseAll(before)

@@ -1,13 +1,13 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/google/go-cmp/cmp"
 
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/test/earlier"
@@ -45,43 +45,39 @@ func TestEarlierInputsAreTaken(t *testing.T) {
 	})
 }
 
-func TestEarlierRunsAreResumed(t *testing.T) {
+// wantRefusal fails unless --resume has refused the run in folder as that of another build.
+func wantRefusal(t *testing.T, got ran, folder string) {
+	t.Helper()
+	want := "another build of plimsoll began " + filepath.FromSlash(folder) +
+		"; resume it with that build, or leave out --resume to start over"
+	if said := strings.Join(strings.Fields(got.Err), " "); got.Code != 2 || !strings.Contains(said, want) {
+		t.Errorf("want exit code 2 and %q: %+v", want, got)
+	}
+}
+
+func TestEarlierRunsAreReportedButNotResumed(t *testing.T) {
+	flagsOf := map[string]string{"tune": "", "envelope": "--peak 600/s --cpu 500m,1 --max-replicas 2"}
 	eachRelease(t, func(t *testing.T, release string) {
-		for command, flags := range map[string]string{"tune": "", "envelope": "--peak 600/s --cpu 500m,1 --max-replicas 2"} {
+		for command, flags := range flagsOf {
 			earlier.Copy(t, release+"/"+command, command, "scenarios.yaml")
 			folder := command + "/reports/2026-12-26-093254"
-			earlier.Copy(t, release+"/"+command, folder, "run.plimsoll")
-			if err := os.Truncate(folder+"/run.plimsoll", int64(len(earlier.Read(t, release+"/"+command, "run.plimsoll"))/2)); err != nil { // as after a kill
+			log := earlier.Read(t, release+"/"+command, "run.plimsoll")
+			log = log[:len(log)/2] // as after a kill
+			err := errors.Join(os.MkdirAll(folder, 0o755), os.WriteFile(folder+"/run.plimsoll", log, 0o644))
+			if err != nil {
 				t.Fatal(err)
 			}
-			got := plimsoll(t, nil, strings.Fields(command+" "+command+"/scenarios.yaml --resume --report-dir "+command+"/reports "+flags)...)
-			if _, err := os.Stat(folder + "/report.json"); got.Code != 0 || err != nil {
-				t.Errorf("%s: %v: %+v", command, err, got)
+			line := command + " " + command + "/scenarios.yaml --resume --report-dir " + command + "/reports " + flags
+			wantRefusal(t, plimsoll(t, nil, strings.Fields(line)...), folder)
+			if now, err := os.ReadFile(folder + "/run.plimsoll"); !bytes.Equal(now, log) {
+				t.Errorf("%s has changed the log: %v", command, err)
+			}
+			got := plimsoll(t, nil, "report", folder, "-o", "json")
+			if report, err := reports.ReadJSON([]byte(got.Out)); err != nil || len(report.Trials) == 0 {
+				t.Errorf("the report of %s has no trials: %v\n%s", command, err, got.Err)
 			}
 		}
 	})
-}
-
-// A search of 1ce321eb goes on by its own rules: it sends no pile-up, and names no lowest safe limit.
-func TestASearchFromBeforeKeptLimitsIsResumed(t *testing.T) {
-	t.Chdir(t.TempDir())
-	const run, folder = "1ce321eb/tune", "plimsoll-report/2026-12-31-160000"
-	earlier.Copy(t, run, ".", "scenarios.yaml")
-	earlier.Copy(t, run, folder, "run.plimsoll")
-	half := int64(len(earlier.Read(t, run, "run.plimsoll")) / 2) // as after a kill
-	if err := os.Truncate(folder+"/run.plimsoll", half); err != nil {
-		t.Fatal(err)
-	}
-	got := plimsoll(t, nil, "tune", "--resume")
-	report, err := os.ReadFile(folder + "/report.json")
-	if got.Code != 0 || err != nil {
-		t.Fatalf("%v: %+v", err, got)
-	}
-	for _, key := range []string{`"pile_up"`, `"safe_limit"`} {
-		if strings.Contains(string(report), key) {
-			t.Errorf("report.json has %s", key)
-		}
-	}
 }
 
 func TestEarlierFilesOfEachKindAreValid(t *testing.T) {
@@ -143,20 +139,12 @@ func TestAnEarlierScanIsApplied(t *testing.T) {
 	}
 }
 
-// Its workloads are done, so none is tested again.
-func TestEarlierFleetIsResumed(t *testing.T) {
+func TestAnEarlierFleetIsNotResumed(t *testing.T) {
+	const folder = "plimsoll-report/fleet/2026-12-26-093254"
 	eachRelease(t, func(t *testing.T, release string) {
 		earlier.Copy(t, release+"/fleet/tests", "tests", "api.yaml", "web.yaml")
-		earlier.Copy(t, release+"/fleet", "plimsoll-report/fleet/2026-12-26-093254", "fleet.json")
-		got := plimsoll(t, nil, "check", "tests", "--resume", "-y", "-o", "json")
-		now, err := reports.ReadFleet([]byte(got.Out))
-		if err != nil || got.Code != 0 {
-			t.Fatalf("%v: %+v", err, got)
-		}
-		was, _ := reports.ReadFleet(earlier.Read(t, release+"/fleet", "fleet.json"))
-		if diff := cmp.Diff(was.Rows, now.Rows); diff != "" || now.Spent > was.Spent/10 {
-			t.Errorf("after %v of trials (-want +got):\n%s", now.Spent, diff)
-		}
+		earlier.Copy(t, release+"/fleet", folder, "fleet.json")
+		wantRefusal(t, plimsoll(t, nil, "check", "tests", "--resume", "-y"), folder)
 	})
 }
 

@@ -1,10 +1,6 @@
 package main
 
 import (
-	"crypto/sha256"
-	"errors"
-	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -71,26 +67,5 @@ func TestAResumedSearchOnlyRaisesIfItWasBegunSo(t *testing.T) {
 	got := tuneModel(t, cutLog(t, 1), "--resume --raise-only")
 	if got.Code != 2 || !strings.Contains(got.Err, "leave out --raise-only") {
 		t.Errorf("%+v", got)
-	}
-}
-
-// Releases up to d3d276e3 kept --raise-only in the hash of a search, and not in its goal.
-func TestResumeFindsRaiseOnlyInAnOldHash(t *testing.T) {
-	dir := cutLog(t, 1)
-	log, contents, err := runlog.Resume(filepath.Join(dir, "latest", "run.plimsoll"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	text, err := os.ReadFile("testdata/simulated.yaml")
-	contents.Header.FileSHA256 = fmt.Sprintf("%x", sha256.Sum256(append(text, " --raise-only"...)))
-	if err := errors.Join(err, log.Replace(contents.Header, contents.Trials), log.Close()); err != nil {
-		t.Fatal(err)
-	}
-	if got := tuneModel(t, dir, "--resume --raise-only"); got.Code != 0 {
-		t.Fatalf("%+v", got)
-	}
-	got := latestLog(t, dir)
-	if got.Header.RunID != contents.Header.RunID || got.Result.Result.Settings[0].CPURequest != 1000 {
-		t.Errorf("got %+v in the run %s", got.Result.Result.Settings, got.Header.RunID)
 	}
 }

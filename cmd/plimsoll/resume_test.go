@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -68,6 +69,26 @@ func TestResumeFindsUnfinished(t *testing.T) {
 	}
 	if result := resultIn(t, dir); result.Outcome != trial.Derived {
 		t.Errorf("%+v", result)
+	}
+}
+
+// The builds have the same version here, as all builds of an edited checkout have.
+func TestResumeRefusesAnotherBuildUntilTheSearchIsBegunAgain(t *testing.T) {
+	dir := cutLog(t, 2)
+	folder := filepath.Join(dir, "2026-01-01-000000")
+	log, contents, err := runlog.Resume(filepath.Join(folder, "run.plimsoll"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	contents.Header.ProgramSHA256 = strings.Repeat("0", 64)
+	if err := errors.Join(log.Replace(contents.Header, contents.Trials), log.Close()); err != nil {
+		t.Fatal(err)
+	}
+	wantRefusal(t, tuneModel(t, dir, "--resume"), folder)
+	for _, flags := range []string{"", "--resume"} {
+		if got := tuneModel(t, dir, flags); got.Code != 0 || latestLog(t, dir).Header.RunID == contents.Header.RunID {
+			t.Errorf("tune %s: want the new search: %+v", flags, got)
+		}
 	}
 }
 

@@ -68,7 +68,7 @@ func Envelope(ctx context.Context, c EnvelopeConfig, ask Ask, listen event.Liste
 		return nil, fault.BadInput(err)
 	}
 	if c.Resume {
-		command.resumed, err = c.Reports.NewestOf(runlog.Envelope, tested.Hash())
+		command.resumed, _, err = c.Reports.ToResume(runlog.Envelope, tested.Hash())
 	} else {
 		err = c.Reports.Create()
 	}
@@ -173,7 +173,6 @@ func (c *envelopeSearch) resume(r *run) error {
 	if err := r.resumeLog(c.resumed); err != nil {
 		return err
 	}
-	c.search.Plan.Reserve = 0 // the plans of earlier versions have none
 	err := json.Unmarshal(r.contents.Header.Plan, &c.search.Plan)
 	asked.Budget, asked.Reserve = c.search.Plan.Budget, c.search.Plan.Reserve
 	if now, _ := json.Marshal(asked); err != nil || !slices.Equal(now, r.contents.Header.Plan) { // a plan holds only numbers and text

@@ -9,6 +9,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/display/redact"
+	"github.com/plimsoll/plimsoll/internal/executable"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
@@ -47,17 +48,19 @@ func (r *run) newHeader() runlog.Header {
 	if around := r.bed.Around; around != nil {
 		r.bed.Goal = autoscaling.WithPod(r.bed.Goal, *around)
 	}
+	program, _ := executable.SHA256() // only --resume needs the hash, and reports the error
 	h := runlog.Header{
-		Command:    r.plan.Command,
-		Plimsoll:   r.Version,
-		RunID:      rand.Text()[:12],
-		Started:    time.Now().UTC(),
-		Simulated:  r.bed.Simulated,
-		Machine:    r.bed.Machine(),
-		File:       redact.Value(r.Secrets, r.bed.File),
-		FileSHA256: r.subject.Hash(),
-		Build:      r.bed.Build,
-		Goal:       r.withScalers(r.bed.Goal),
+		Command:       r.plan.Command,
+		Plimsoll:      r.Version,
+		ProgramSHA256: program,
+		RunID:         rand.Text()[:12],
+		Started:       time.Now().UTC(),
+		Simulated:     r.bed.Simulated,
+		Machine:       r.bed.Machine(),
+		File:          redact.Value(r.Secrets, r.bed.File),
+		FileSHA256:    r.subject.Hash(),
+		Build:         r.bed.Build,
+		Goal:          r.withScalers(r.bed.Goal),
 	}
 	if d := r.bed.Deployed; d != nil {
 		h.Build = d.Build()

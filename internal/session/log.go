@@ -25,10 +25,9 @@ func (r *run) newLog() (err error) {
 	return err
 }
 
-// rewriteHeader saves a header that has changed since the log was begun. A resumed log keeps its header, because an
-// earlier release may have written that log.
+// rewriteHeader saves a header that has changed since the log was begun.
 func (r *run) rewriteHeader() error {
-	if r.log == nil || r.goal().ResumedAt > 0 {
+	if r.log == nil {
 		return nil
 	}
 	if err := r.log.Replace(r.contents.Header, r.contents.Trials); err != nil {

@@ -75,7 +75,7 @@ func (r *run) collectorsOfCopies() []*evidence.Collector {
 }
 
 // resumedTrials returns the trials of the log, and gives the last of them the facts that production shows today. The
-// search may end without a new trial, and the logs of earlier versions know nothing of production.
+// search may end without a new trial.
 func (r *run) resumedTrials(ctx context.Context) []trial.Trial {
 	trials := slices.Clone(r.contents.Trials)
 	for i := range trials {

@@ -21,25 +21,18 @@ import (
 // findUnfinished finds the search that --resume continues. The subject gets the goal with which that search was begun,
 // so that the plan shows what will be sent, and the Pods of the run get their deadlines from it.
 func (c *search) findUnfinished(tested *subject.Subject) (err error) {
-	oldHash := tested.HashWith(c.Choices.InOldHash())
-	if c.resumed, err = c.Reports.Unfinished(tested.Hash(), oldHash); err != nil {
+	var header runlog.Header
+	if c.resumed, header, err = c.Reports.ToResume(runlog.Tune, tested.Hash()); err != nil {
 		return err
 	}
-	log, err := runlog.Open(filepath.Join(c.resumed, reportdir.LogName))
-	if err != nil {
-		return nil // resumeLog reports the error
-	}
-	begun := log.Header.Goal
-	if log.Header.FileSHA256 != tested.Hash() { // then only the hash tells of --raise-only
-		begun.Tuning.RaiseOnly = tested.File.Tuning.RaiseOnly
-	}
+	begun := header.Goal
 	if err := c.Choices.CheckResumable(begun.Tuning); err != nil {
 		return fault.BadInput(err)
 	}
 	tested.Application.Resume(begun.Application)
 	c.launch.Resume(tested, begun)
 	files, tunings := tested.Files(), c.resumeTunings(&begun)
-	if begun.Tuning.MemoryLimit != "" && len(files) == len(tunings) { // the first releases kept no choices
+	if len(files) == len(tunings) {
 		for i, file := range files {
 			file.Tuning = *tunings[i]
 		}
@@ -76,11 +69,7 @@ func (c *search) resume(r *run) error {
 	if !r.bed.Simulated && !now.FillsHeaps { // it was begun on a copy, and goes on with --live
 		begun.FillsHeaps = false
 	}
-	// An earlier release made no stalls, and the sidecar or the permissions may have changed.
-	begun.MakesStalls = now.MakesStalls
-	if begun.Heaps == nil { // an earlier version did not look for them
-		begun.Heaps = now.Heaps
-	}
+	begun.MakesStalls = now.MakesStalls     // the sidecar or the permissions may have changed
 	if begun.Job != nil && now.Job != nil { // --ignore-production may have come or gone
 		begun.Job.LastRun = now.Job.LastRun
 	}

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -19,7 +18,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
 
@@ -199,32 +197,6 @@ func TestOldValuesAreInTodaysFields(t *testing.T) {
 	g := leak.Trials[len(leak.Trials)-1].Verdict.Growing(metric.MemoryUse)
 	if g == nil || int(*g.PerHour)>>20 != 526 && int(*g.PerHour)>>20 != 527 || leak.Header.Goal.Tuning.Start != scenarios.Ample {
 		t.Errorf("growth %+v, start %q; want 527Mi an hour, and ample", g, leak.Header.Goal.Tuning.Start)
-	}
-}
-
-func TestAResumedLogKeepsItsValues(t *testing.T) {
-	dir := t.TempDir()
-	Copy(t, "c28e9f3/tune", dir, "run.plimsoll")
-	path := filepath.Join(dir, "run.plimsoll")
-	l, c, err := runlog.Resume(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	if err := l.AppendExtra(trial.Trial{Number: 12}); err != nil {
-		t.Fatal(err)
-	}
-	again, err := runlog.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, c := range []runlog.Contents{c, again} {
-		if c.Header.Goal.Tuning.Headroom != scenarios.DefaultHeadroom() || c.Result.Result.Evidence[0].Recommended != 342 || len(c.Trials[10].Verdict.Growth) != 3 {
-			t.Errorf("headroom %v, result %+v, growth %+v", c.Header.Goal.Tuning.Headroom, c.Result.Result, c.Trials[10].Verdict.Growth)
-		}
-	}
-	if now, _ := os.ReadFile(path); !bytes.HasPrefix(now, Read(t, "c28e9f3/tune", "run.plimsoll")) {
-		t.Error("the old records have changed")
 	}
 }
 

@@ -3,7 +3,6 @@ package image
 import (
 	"bytes"
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -18,6 +17,8 @@ import (
 
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/plimsoll/plimsoll/internal/executable"
 )
 
 const (
@@ -100,17 +101,11 @@ func authorityOfKind(ctx context.Context, cluster string) ([]byte, error) {
 // nameForKind returns a name whose tag has a hash of the running program. So the name is known before anything is
 // packed, and the nodes never run an earlier build of the same version.
 func nameForKind(version string) (string, error) {
-	path, err := os.Executable()
-	if err != nil {
-		return "", fmt.Errorf("find the running program: %w", err)
-	}
-	program, err := os.Open(path)
+	hash, err := executable.SHA256()
 	if err != nil {
 		return "", err
 	}
-	hash := sha256.New()
-	_, err = io.Copy(hash, program)
-	return fmt.Sprintf("%s%s-%x", archiveName, tagOf(version), hash.Sum(nil)[:6]), errors.Join(err, program.Close())
+	return archiveName + tagOf(version) + "-" + hash[:12], nil
 }
 
 // Load packs Plimsoll's image for the architecture, and gives it to all nodes.

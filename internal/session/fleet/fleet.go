@@ -20,6 +20,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/executable"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/event"
@@ -87,6 +88,7 @@ func (r *batch) all(ctx context.Context, ask session.Ask) (*Result, error) {
 		return nil, fault.BadInput(errors.New("--max-time must be above 0"))
 	}
 	r.Report = reports.Fleet{Version: r.each.Version, Command: string(r.command), Started: time.Now().UTC(), Budget: r.MaxTime, Unread: []string{}}
+	r.Report.ProgramSHA256, _ = executable.SHA256() // only --resume needs the hash, and reports the error
 	if err := r.gather(ctx); err != nil {
 		return nil, err
 	}

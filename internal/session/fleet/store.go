@@ -69,6 +69,9 @@ func (r *batch) resume() error {
 		case err != nil:
 			r.tell.Notice("--resume passes over a run: " + err.Error())
 		case was.Command == is.Command && was.Folder == is.Folder && was.Selector == is.Selector && was.Namespace == is.Namespace:
+			if err := reportdir.CheckSameBuild(folder, was.ProgramSHA256); err != nil {
+				return err
+			}
 			r.Dir, r.Report.Started = folder, was.Started
 			for i, m := range r.members {
 				if row, found := lists.Find(was.Rows, m.continues); found {

@@ -42,12 +42,9 @@ type Subject struct {
 func (s Subject) InCluster() bool { return s.File.Workload.Kind == scenarios.Kubernetes }
 
 // Hash identifies the test, so that --resume finds its log.
-func (s Subject) Hash() string { return s.HashWith("") }
-
-// HashWith is Hash with more flags, which earlier releases have counted in.
-func (s Subject) HashWith(flags string) string {
+func (s Subject) Hash() string {
 	text := bytes.Replace(s.Text, []byte(s.File.CI.Section()), nil, 1) // no run reads that section
-	hash := sha256.Sum256(slices.Concat(text, s.others, []byte(s.flags+flags)))
+	hash := sha256.Sum256(slices.Concat(text, s.others, []byte(s.flags)))
 	return hex.EncodeToString(hash[:])
 }
 

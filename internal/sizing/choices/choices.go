@@ -84,13 +84,3 @@ func (g Given) flags() (given []Flag) {
 	}
 	return given
 }
-
-// InOldHash returns the flags that releases up to d3d276e3 have counted into the hash of a search, so that --resume
-// finds the logs of those releases.
-func (g Given) InOldHash() string {
-	flags := shell.Flag("--cpu-request", g["cpu-request"])
-	if g["raise-only"] == "true" {
-		return " --raise-only" + flags
-	}
-	return flags
-}

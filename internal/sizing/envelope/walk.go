@@ -92,7 +92,7 @@ const mostDoubts = 3
 // try returns the trial of step. It is inconclusive only if the generator or the machine gave way twice.
 func (w *walk) try(step trial.Step) (_ trial.Trial, ok bool) {
 	doubts, outgrown, waits := 0, 0, 0
-	if w.Plan.Reserve == 0 { // earlier versions did not wait
+	if w.Plan.Reserve == 0 { // the report of an old log has to follow its trials, which never waited
 		waits = trial.BusyRepeats
 	}
 	for ; w.read < len(w.trials); w.read++ {

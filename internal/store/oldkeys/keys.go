@@ -5,7 +5,6 @@ package oldkeys
 
 import (
 	"cmp"
-	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
@@ -246,17 +245,6 @@ func (stored Verdict) of(v trial.Verdict) Verdict {
 		}
 	}
 	return old
-}
-
-// MarkNodeJS sets Heap.NodeJS in stored trials, because earlier releases named that runtime only in Heap.Source.
-func MarkNodeJS(trials []trial.Trial) {
-	for _, t := range trials {
-		for _, p := range t.Observation.Programs {
-			if p.Heap != nil && strings.HasSuffix(p.Heap.Source, " of Node.js") {
-				p.Heap.NodeJS = true
-			}
-		}
-	}
 }
 
 // Outcomes are headlines for the ways in which a search no longer ends.

@@ -12,7 +12,6 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
-	"github.com/plimsoll/plimsoll/trial"
 )
 
 // Dir has a folder for each run, named for its start in UTC, so that names sort by time. "latest" links to the run that was worked on
@@ -147,32 +146,4 @@ func (d Dir) latest(file string, fits func(path string) bool, say func(string)) 
 		return "", fault.BadInput(fmt.Errorf("%s has no run of \"plimsoll tune\"; run that first, or name another directory with --report-dir", d))
 	}
 	return "", fault.BadInput(fmt.Errorf("there is nothing to report in %s yet; --report-dir names another directory", d))
-}
-
-// Unfinished returns the folder of the newest unfinished search that has one of these hashes. If all have ended, it
-// returns that of the newest, which may go further with a larger budget.
-func (d Dir) Unfinished(hashes ...string) (folder string, err error) {
-	if err := d.keepTop(); err != nil {
-		return "", fault.BadInput(fmt.Errorf("--resume: %w", err))
-	}
-	for _, path := range d.pathsOf(LogName) {
-		contents, err := runlog.Open(path)
-		h := contents.Header
-		if err == nil && h.Command == runlog.Tune && slices.Contains(hashes, h.FileSHA256) && unfinished(contents) {
-			return filepath.Dir(path), nil
-		}
-	}
-	return d.NewestOf(runlog.Tune, hashes...)
-}
-
-// unfinished: killed, interrupted, or ended without an answer.
-func unfinished(c runlog.Contents) bool {
-	if c.Result == nil || c.Result.Result == nil {
-		return true
-	}
-	switch c.Result.Result.Outcome {
-	case trial.Derived, trial.Infeasible, trial.Unexplained:
-		return false
-	}
-	return true
 }

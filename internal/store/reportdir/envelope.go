@@ -3,10 +3,7 @@ package reportdir
 import (
 	"encoding/json"
 	"fmt"
-	"path/filepath"
-	"slices"
 
-	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/sizing/envelope"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/reports"
@@ -35,15 +32,4 @@ func unendedEnvelope(c runlog.Contents, why error) (reports.Run, error) {
 	}
 	found, result := search.Conclude(c.Trials, why)
 	return EnvelopeReport(c, found, result), nil
-}
-
-// NewestOf is the folder of the newest run of command that has one of these hashes.
-func (d Dir) NewestOf(command runlog.Command, hashes ...string) (folder string, err error) {
-	for _, path := range d.pathsOf(LogName) {
-		c, err := runlog.Open(path)
-		if err == nil && c.Header.Command == command && slices.Contains(hashes, c.Header.FileSHA256) {
-			return filepath.Dir(path), nil
-		}
-	}
-	return "", fault.BadInput(fmt.Errorf("--resume: %s has no run of \"plimsoll %s\" with this scenario file, or the file has changed since; leave out --resume to start one", d, command))
 }

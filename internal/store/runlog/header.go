@@ -29,10 +29,12 @@ type Header struct {
 	// Format is set by Create. In Contents it is that of the last record.
 	Format int `json:"format_version"`
 	// Command is Tune in a log that names none.
-	Command  Command   `json:"command"`
-	Plimsoll string    `json:"plimsoll_version"`
-	RunID    string    `json:"run_id"`
-	Started  time.Time `json:"started"`
+	Command  Command `json:"command"`
+	Plimsoll string  `json:"plimsoll_version"`
+	// ProgramSHA256 is the hash of the program that began the run. It is empty if that program is not known.
+	ProgramSHA256 string    `json:"plimsoll_sha256,omitempty"`
+	RunID         string    `json:"run_id"`
+	Started       time.Time `json:"started"`
 	// Simulated: no real service was measured.
 	Simulated bool `json:"simulated"`
 	// Machine that ran the service, or what the nodes of a cluster have in common.

@@ -16,8 +16,6 @@ type Log struct {
 	end     int64
 	records uint32
 	trials  int
-	// outdated is true until a log of an older format has been told that it goes on in today's.
-	outdated bool
 	// broken is why nothing more may be appended.
 	broken error
 }
@@ -124,16 +122,6 @@ func (l *Log) appendNamed(what string, p payload) error {
 }
 
 func (l *Log) append(p payload) error {
-	if l.outdated {
-		if err := l.write(payload{Format: formatVersion}); err != nil {
-			return err
-		}
-		l.outdated = false
-	}
-	return l.write(p)
-}
-
-func (l *Log) write(p payload) error {
 	if l.broken != nil {
 		return l.broken
 	}

@@ -312,23 +312,12 @@ func logOf(t *testing.T, records ...payload) (path string, b []byte) {
 	return path, b
 }
 
-func TestAnOlderLogGoesOnInTodaysFormat(t *testing.T) {
-	path, before := logOf(t, payload{Header: &Header{Format: 1}}, payload{Trial: &trial.Trial{Number: 1}})
-	for number := 2; number <= 3; number++ {
-		l, c, err := Resume(path)
-		if err != nil || c.Header.Command != Tune {
-			t.Fatalf("command %q, error %v; want tune", c.Header.Command, err)
-		}
-		if err := errors.Join(l.Append(trial.Trial{Number: number}), l.Close()); err != nil {
-			t.Fatal(err)
-		}
-	}
+func TestALogThatWentOnInANewerFormatIsRead(t *testing.T) {
+	path, _ := logOf(t, payload{Header: &Header{Format: 1}}, payload{Trial: &trial.Trial{Number: 1}},
+		payload{Format: 2}, payload{Trial: &trial.Trial{Number: 2}})
 	c, err := Open(path)
-	if err != nil || len(c.Trials) != 3 || c.Header.Format != formatVersion {
-		t.Errorf("%d trials in format %d, error %v", len(c.Trials), c.Header.Format, err)
-	}
-	if after, _ := os.ReadFile(path); !strings.HasPrefix(string(after), string(before)) {
-		t.Error("the older records were changed")
+	if err != nil || len(c.Trials) != 2 || c.Header.Format != 2 || c.Header.Command != Tune {
+		t.Errorf("%d trials of %q in format %d, error %v", len(c.Trials), c.Header.Command, c.Header.Format, err)
 	}
 	path, _ = logOf(t, payload{Header: &Header{Format: 1}}, payload{Format: formatVersion + 1})
 	if _, err := Open(path); !errors.Is(err, errNewerFormat) {

@@ -6,7 +6,6 @@ import (
 	"os"
 
 	"github.com/plimsoll/plimsoll/internal/input"
-	"github.com/plimsoll/plimsoll/internal/store/oldkeys"
 )
 
 // Open reads the log at path without locking it. It returns ErrEmpty, errNewerFormat, a *damageError or a read error. A damaged last
@@ -34,9 +33,6 @@ func Resume(path string) (*Log, Contents, error) {
 	if err != nil {
 		return nil, Contents{}, fmt.Errorf("resume run log %s: %w", path, errors.Join(err, l.Close()))
 	}
-	c.giveHeadroom()
-	oldkeys.MarkNodeJS(c.Trials)
-	c.Retired.Result = nil // the search gets a new result
 	return l, c, nil
 }
 
@@ -58,7 +54,8 @@ func (l *Log) recover() (Contents, error) {
 		}
 	}
 	payloads, _, err := split(b[:l.end])
-	l.records, l.trials, l.outdated = uint32(len(payloads)), len(c.Trials), c.Header.Format < formatVersion
+	l.records = uint32(len(payloads))
+	l.trials = len(c.Trials)
 	return c, err
 }
 

@@ -11,8 +11,8 @@
 // Numbers have their full width, so a head is always 21 bytes. Its own checksum tells a record that was cut short (the head is
 // whole, the payload is not) from damage in the middle of the file: a damaged record is dropped only if no later head follows.
 //
-// Unknown fields are skipped, so a field can be added without a new format version. A log that was begun in an older format stays
-// as it is when it is resumed: a record "format_version" says in which format it goes on.
+// Unknown fields are skipped, so a field can be added without a new format version. Only old logs have the record
+// "format_version", which says in which format a later build went on with the log.
 //
 // Secrets are never in the file: scenarios.File keeps them out of every encoding.
 package runlog
