@@ -26,12 +26,8 @@ func TestBothFormsOfAnAbsoluteTargetMeanTheSame(t *testing.T) {
 		}
 		change := proposals[0].Autoscalers[0]
 		value := change.Values[0]
-		if again, _ := json.Marshal(value); string(again) != written {
+		if again, _ := json.Marshal(value); string(again) != targetOfToday {
 			t.Errorf("%s is written again as %s", written, again)
-		}
-		if got := value.AsPercentage(); got.From != "70" || got.To != "95" || got.IsAbsolute() ||
-			!strings.HasSuffix(got.Field, ".averageUtilization") {
-			t.Errorf("as a percentage, %s is %+v", written, got)
 		}
 		if got := value.AsAbsolute(); got.To != "700m" || !strings.HasSuffix(got.Field, ".averageValue") {
 			t.Errorf("as an absolute target, %s is %+v", written, got)

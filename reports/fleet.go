@@ -14,12 +14,13 @@ import (
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
+	"github.com/plimsoll/plimsoll/internal/store/oldkeys"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // fleetFormat is the number of the shape of fleet.json.
-const fleetFormat = 1
+const fleetFormat = 2
 
 // Fleet is one check or tune of several workloads, finished or not.
 type Fleet struct {
@@ -47,6 +48,8 @@ type Fleet struct {
 	Rows []FleetRow `json:"workloads"`
 	// Unread says what the rows lack, and why.
 	Unread []string `json:"unread"`
+	// Retired are the values of an older file whose keys have no successor.
+	Retired oldkeys.Retired `json:"retired,omitempty"`
 }
 
 // FleetState says how far a workload of a fleet has come.
@@ -255,6 +258,6 @@ func ReadFleet(text []byte) (Fleet, error) {
 		return Fleet{}, fmt.Errorf("it has format %d, and this version reads %d; upgrade plimsoll", head.Format, fleetFormat)
 	}
 	var f Fleet
-	err := json.Unmarshal(text, &f)
+	err := decodeStored(text, head.Format < fleetFormat, &f)
 	return f, err
 }

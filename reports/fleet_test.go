@@ -89,7 +89,7 @@ func TestReadFleet(t *testing.T) {
 	if _, err := ReadFleet([]byte(`{"run_id": "a"}`)); !errors.Is(err, ErrNoFleet) {
 		t.Errorf("the report of one run: %v", err)
 	}
-	if _, err := ReadFleet([]byte(`{"fleet_format": 2}`)); err == nil || !strings.Contains(err.Error(), "upgrade") {
+	if _, err := ReadFleet([]byte(`{"fleet_format": 3}`)); err == nil || !strings.Contains(err.Error(), "upgrade") {
 		t.Errorf("a later format: %v", err)
 	}
 }

@@ -1,7 +1,6 @@
 package reports
 
 import (
-	"bytes"
 	_ "embed"
 	"encoding/json"
 	"io"
@@ -15,8 +14,8 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// SchemaVersion is the version of report.json. Within a version, keys are only added: see docs/upgrade.md.
-const SchemaVersion = 1
+// SchemaVersion is the version of report.json. Within a version, keys are only added.
+const SchemaVersion = 2
 
 // Schema is the JSON Schema of report.json. A test generates it from the types.
 //
@@ -71,6 +70,8 @@ type storedRun struct {
 	Next *Next `json:"next,omitempty"`
 	// The search that follows a check which is no first answer.
 	TuneCommand string `json:"tune_command,omitempty"`
+	// Retired is absent unless an earlier release has stored the run with values whose keys have no successor.
+	Retired oldkeys.Retired `json:"retired,omitempty"`
 }
 
 // JSON writes report.json, as schema.json describes.
@@ -80,48 +81,12 @@ func JSON(w io.Writer, r Run) error {
 		Simulated: r.Simulated, Machine: r.machine(), Production: r.production(), Headline: headline(r), Limits: Answers(r), Check: r.Check, Capacity: r.Capacity,
 		Saving: saving(r), Compat: newCompatField(r.Compat), Warnings: warnings(r), Notes: notes(r), File: r.File, Goal: r.Goal, Trials: r.Trials,
 		Origin: r.Origin, Extra: r.Extra, Next: r.Next, TuneCommand: r.TuneCommand,
-		Envelope: r.Envelope, Members: r.Members, Before: r.Before,
+		Envelope: r.Envelope, Members: r.Members, Before: r.Before, Retired: r.Retired,
 	}
 	if r.Result != nil {
 		d.Result = r.Result.Result
 	}
-	return withRetired(w, d, r.Retired.For(r.stored()), true)
-}
-
-// stored points to the parts of r that had other keys in older files.
-func (r *Run) stored() oldkeys.Current {
-	s := oldkeys.Current{File: &r.File, Goal: &r.Goal, Trials: r.Trials}
-	if r.Result != nil {
-		s.Result = r.Result.Result
-	}
-	if r.Compat != nil {
-		s.Findings = r.Compat.Findings
-	}
-	for _, a := range Answers(*r) {
-		s.Limits = append(s.Limits, oldkeys.Line{Limit: trial.Limit{Container: a.Container, Resource: a.Resource},
-			IsLimit: a.Setting == "limit", Recommended: a.Recommended})
-	}
-	return s
-}
-
-// withRetired writes v with the keys of old, which older readers expect.
-func withRetired(w io.Writer, v, old any, escapeHTML bool) error {
-	var texts [2]bytes.Buffer
-	for i, value := range []any{v, old} {
-		e := json.NewEncoder(&texts[i])
-		e.SetEscapeHTML(escapeHTML)
-		if err := e.Encode(value); err != nil {
-			return err
-		}
-	}
-	merged, err := oldkeys.Merge(texts[0].Bytes(), texts[1].Bytes())
-	if err != nil {
-		return err
-	}
-	e := json.NewEncoder(w)
-	e.SetEscapeHTML(false)
-	e.SetIndent("", "  ")
-	return e.Encode(merged)
+	return indented(w, d)
 }
 
 func indented(w io.Writer, v any) error {

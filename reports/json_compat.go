@@ -1,15 +1,13 @@
 package reports
 
 import (
+	"encoding/json"
 	"io"
-
-	"github.com/plimsoll/plimsoll/internal/lists"
-	"github.com/plimsoll/plimsoll/internal/store/oldkeys"
 )
 
 // FindingsVersion is the version of FindingsJSON and of "compat" in report.json. Within a version, fields are only
 // added.
-const FindingsVersion = 1
+const FindingsVersion = 2
 
 type compatField struct {
 	SchemaVersion int `json:"schema_version"`
@@ -28,8 +26,10 @@ type findingsDocument struct {
 	Workloads     []Compat `json:"workloads"`
 }
 
-// FindingsJSON writes {"schema_version": 1, "workloads": […]}.
+// FindingsJSON writes {"schema_version": 2, "workloads": […]}.
 func FindingsJSON(w io.Writer, all []Compat) error {
-	old := lists.Map(all, func(c Compat) *oldkeys.Compat { return new(oldkeys.Compat).For(c.Findings) })
-	return withRetired(w, findingsDocument{FindingsVersion, all}, map[string]any{"workloads": old}, false)
+	e := json.NewEncoder(w)
+	e.SetEscapeHTML(false)
+	e.SetIndent("", "  ")
+	return e.Encode(findingsDocument{FindingsVersion, all})
 }

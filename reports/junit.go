@@ -155,8 +155,7 @@ func sloCase(class string, m trial.Margin, tr trial.Trial) testCase {
 func trialCases(r Run) []testCase {
 	var cases []testCase
 	for _, t := range r.Trials {
-		// CI systems keep the history of a test by its name, so the name does not follow the words of the report.
-		name := strings.Replace(what(r.Goal, t.Step), "generous limits", "ample limits", 1)
+		name := what(r.Goal, t.Step)
 		c := testCase{Class: "plimsoll." + Clean(title(r)) + ".trials", Name: fmt.Sprintf("trial %d: %s", t.Number, name),
 			Time: seconds(t.Elapsed), Output: judgement(t.Verdict.Judgement) + ": " + Clean(t.Verdict.Why)}
 		switch {

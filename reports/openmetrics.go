@@ -90,7 +90,7 @@ func (m *metrics) answers(all []Answer, stage, help string) {
 			for _, s := range []struct {
 				stage string
 				value *int64
-			}{{stage, &a.Before}, {"need", a.Need}, {"recommended", a.Recommended}, {"derived", a.Recommended}} { // derived is deprecated
+			}{{stage, &a.Before}, {"need", a.Need}, {"recommended", a.Recommended}} {
 				if s.value != nil && *s.value > 0 {
 					m.sample(name, inBaseUnit(resource, *s.value), "container", a.Container, "setting", a.Setting, "stage", s.stage)
 				}

@@ -83,7 +83,7 @@ func workloadCells(p trial.Proposal) []string {
 // programs read this cell.
 func changeInPercent(c trial.AutoscalerChange) string {
 	c.Values = lists.Map(c.Values, func(v trial.ChangedValue) trial.ChangedValue {
-		v = v.AsPercentage()
+		v.AbsoluteTo = ""
 		v.SameLoad = false
 		return v
 	})
@@ -94,9 +94,9 @@ func changeInPercent(c trial.AutoscalerChange) string {
 func absoluteTargets(p trial.Proposal) []string {
 	var targets []string
 	for _, c := range p.Autoscalers {
-		for _, v := range lists.Map(c.Values, trial.ChangedValue.AsAbsolute) {
+		for _, v := range c.Values {
 			if v.IsAbsolute() {
-				targets = append(targets, Clean(c.Kind+" "+c.Name+": "+v.Name+" "+v.To))
+				targets = append(targets, Clean(c.Kind+" "+c.Name+": "+v.AsAbsolute().Name+" "+v.AbsoluteTo))
 			}
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/plimsoll/plimsoll/internal/store/oldkeys"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -26,10 +27,10 @@ func ReadJSON(data []byte) (Run, error) {
 		return Run{}, errors.New("it is not a report.json: it has no schema_version or no run_id")
 	}
 	var d storedRun
-	var r Run
-	if err := errors.Join(json.Unmarshal(data, &d), json.Unmarshal(data, &r.Retired)); err != nil {
+	if err := decodeStored(data, version.Schema < SchemaVersion, &d); err != nil {
 		return Run{}, fmt.Errorf("it is not a report.json: %w", err)
 	}
+	r := Run{Retired: d.Retired}
 	r.Version, r.RunID, r.Started, r.Simulated, r.Machine = d.Plimsoll, d.RunID, d.Started, d.Simulated, d.Machine
 	r.File, r.Goal, r.Trials, r.Check, r.Capacity = d.File, d.Goal, d.Trials, d.Check, d.Capacity
 	r.Origin, r.Extra, r.Next, r.TuneCommand = d.Origin, d.Extra, d.Next, d.TuneCommand
@@ -43,10 +44,19 @@ func ReadJSON(data []byte) (Run, error) {
 	if d.Compat != nil {
 		r.Compat = &d.Compat.Compat
 	}
-	r.Retired.Upgrade(r.stored())
 	implied := warnings(r)
 	r.Warnings = slices.DeleteFunc(d.Warnings, func(w string) bool { return slices.Contains(implied, w) })
 	implied = notes(r)
 	r.Notes = slices.DeleteFunc(d.Notes, func(note string) bool { return slices.Contains(implied, note) })
 	return r, nil
+}
+
+// decodeStored decodes a stored JSON file into today's types. If the file may have old keys, it is converted first.
+func decodeStored(text []byte, mayBeOld bool, into any) (err error) {
+	if mayBeOld {
+		if text, err = oldkeys.ConvertJSON(text); err != nil {
+			return err
+		}
+	}
+	return json.Unmarshal(text, into)
 }

@@ -53,8 +53,8 @@ type Run struct {
 	Warnings, Notes []string
 	// Saved is for the next command, and is not stored.
 	Saved Saved
-	// Retired are the values of an older file that have no field here; JSON writes them again.
-	Retired oldkeys.Keys
+	// Retired are the values of an older file whose keys have no successor. JSON writes them again.
+	Retired oldkeys.Retired
 }
 
 // searches is true if the run looks for limits.

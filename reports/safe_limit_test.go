@@ -44,7 +44,7 @@ func withSafeLimits(all ...trial.SafeLimit) Run {
 
 func TestSafeLimits(t *testing.T) {
 	untested := trial.SafeLimit{Least: 300 * scenarios.MiB, Stall: &trial.Stall{Unmeasured: "it has no sidecar"}}
-	earlier := trial.SafeLimit{Least: 300 * scenarios.MiB, Stall: &trial.Stall{Length: time.Second, Fits: 12}}
+	earlier := trial.SafeLimit{Least: 300 * scenarios.MiB, Stall: &trial.Stall{Length: time.Second}}
 	for want, safe := range map[string][]trial.SafeLimit{
 		"The memory limit is 1024Mi, and it survived a stall of 30 s. The lowest safe memory limit is 470Mi.": {
 			forking(),

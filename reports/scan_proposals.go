@@ -36,7 +36,7 @@ func ReadScan(text []byte) ([]trial.Proposal, error) {
 	var scan struct {
 		Proposals []trial.Proposal `json:"proposals"`
 	}
-	err := json.Unmarshal(text, &scan)
+	err := decodeStored(text, true, &scan) // one release wrote an absolute target differently, under the same number
 	return scan.Proposals, err
 }
 

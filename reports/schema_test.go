@@ -13,8 +13,6 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
-	"github.com/plimsoll/plimsoll/internal/store/oldkeys"
-	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/support/golden"
 )
 
@@ -38,15 +36,6 @@ func generated(t *testing.T) []byte {
 	schema.ID = "https://raw.githubusercontent.com/plimsoll/plimsoll/main/reports/schema.json"
 	schema.Title = "Plimsoll report"
 	nullable(reflect.TypeFor[storedRun](), schema.Definitions, map[reflect.Type]bool{})
-	old := r.Reflect(oldkeys.Keys{})
-	nullable(reflect.TypeFor[oldkeys.Keys](), old.Definitions, map[reflect.Type]bool{})
-	for name, definition := range old.Definitions {
-		if strings.HasPrefix(name, "Deprecated") {
-			definition.Required = nil // reports of some versions lack them
-			schema.Definitions[name] = definition
-		}
-	}
-	schema.AllOf = []*generate.Schema{{Ref: old.Ref}}
 	b, err := json.MarshalIndent(schema, "", "  ")
 	if err != nil {
 		t.Fatal(err)
@@ -59,9 +48,6 @@ func definitionName(t reflect.Type) string {
 	if t == reflect.TypeFor[storedRun]() {
 		return "document" // other schemas may refer to it
 	}
-	if t.PkgPath() == reflect.TypeFor[oldkeys.Keys]().PkgPath() {
-		return "Deprecated" + t.Name()
-	}
 	if strings.HasSuffix(t.PkgPath(), "/envelope") && t.Name() != "Envelope" {
 		return "Envelope" + t.Name()
 	}
@@ -70,8 +56,6 @@ func definitionName(t reflect.Type) string {
 		return "CheckFinding"
 	case reflect.TypeFor[autoscaling.Check]():
 		return "CoexistenceCheck"
-	case reflect.TypeFor[scenarios.PileUp]():
-		return "TuningPileUp"
 	}
 	return t.Name()
 }

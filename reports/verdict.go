@@ -38,7 +38,7 @@ func headline(r Run) string {
 
 func outcomeText(r Run) string {
 	result, ended := r.ended()
-	text := cmp.Or(oldkeys.Outcomes()[result.Outcome], named(outcomes, result.Outcome))
+	text := cmp.Or(oldkeys.Headline(result.Outcome), named(outcomes, result.Outcome))
 	switch {
 	case result.ByError && !result.Verified:
 		return "Stopped by an error"

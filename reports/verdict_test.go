@@ -90,7 +90,9 @@ func TestOnlyUsableValuesLeadToApply(t *testing.T) {
 		"assumed":       {func(r *Run) { r.File.Traffic.Assumed = []string{scenarios.AssumedPath} }, false},
 		"a conflict":    {func(r *Run) { r.Result.Result.Conflicts = []trial.Conflict{{New: true}} }, false},
 		"it grows":      {func(r *Run) { setGrowth(*r, trial.Grows) }, false},
-		"the HPA fails": {func(r *Run) { r.Compat.Coexistence = &autoscaling.Coexistence{Judgement: trial.Fail} }, false},
+		"the HPA fails": {func(r *Run) {
+			r.Compat.Coexistence = &autoscaling.Coexistence{Judgement: trial.Fail}
+		}, false},
 	} {
 		r := healthyRun()
 		r.File.Workload.Kind = scenarios.Kubernetes

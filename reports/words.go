@@ -106,8 +106,6 @@ func what(g trial.Goal, s trial.Step) string {
 		return workOf(g).steps[s.Purpose]
 	case s.Purpose == trial.Validate:
 		return "short scenario"
-	case s.Purpose == trial.Confirm && len(s.TightHeaps) > 0:
-		return "soak with a tight heap"
 	case s.Purpose == trial.Confirm:
 		return "confirming soak"
 	case s.Purpose == trial.Shape:

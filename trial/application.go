@@ -108,7 +108,6 @@ func (a Application) Step(lead Step, parts []Step) Step {
 		step.Settings = append(step.Settings, QualifiedIn(w, p.Settings, inSettings)...)
 		step.FullHeaps = append(step.FullHeaps, QualifiedIn(w, p.FullHeaps, inName)...)
 		step.CollectedHeaps = append(step.CollectedHeaps, QualifiedIn(w, p.CollectedHeaps, inName)...)
-		step.TightHeaps = append(step.TightHeaps, QualifiedIn(w, p.TightHeaps, inName)...)
 		step.KilledBefore = append(step.KilledBefore, QualifiedIn(w, p.KilledBefore, inName)...)
 		if p.Beside {
 			continue

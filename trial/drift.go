@@ -81,6 +81,6 @@ func DriftOf(trials []Trial, containers Settings) (largest *Drift) {
 func alike(a, b Trial, container string) bool {
 	memory, x, y := Limit{container, Memory}, a.Observation, b.Observation
 	return a.Step.Scenario == b.Step.Scenario && x.Fresh == y.Fresh && a.Step.Settings.Limit(memory) == b.Step.Settings.Limit(memory) &&
-		slices.Equal(a.Step.FullHeaps, b.Step.FullHeaps) && slices.Equal(a.Step.TightHeaps, b.Step.TightHeaps) && slices.Equal(a.Step.CollectedHeaps, b.Step.CollectedHeaps) &&
+		slices.Equal(a.Step.FullHeaps, b.Step.FullHeaps) && slices.Equal(a.Step.CollectedHeaps, b.Step.CollectedHeaps) &&
 		(x.Warmup-y.Warmup).Abs() <= time.Second && (x.Window-y.Window).Abs() <= x.Window/10
 }

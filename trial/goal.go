@@ -45,7 +45,7 @@ type Goal struct {
 	DefaultMemoryRequest scenarios.Bytes `json:"default_memory_request_bytes,omitempty"`
 	// Scalers are the targets of autoscalers on CPU.
 	Scalers []Scaler `json:"scalers,omitempty"`
-	// Heaps whose ceiling is known. FillsHeaps: the workload obeys Step.FullHeaps and Step.TightHeaps.
+	// Heaps whose ceiling is known. FillsHeaps: the workload obeys Step.FullHeaps.
 	Heaps      []Heap `json:"heaps,omitempty"`
 	FillsHeaps bool   `json:"fills_heaps,omitempty"`
 	// SLOs by scenario name: those of the file, then the scenario's own.

@@ -20,8 +20,6 @@ type Observation struct {
 	Complete bool          `json:"complete"`
 	// Settled: the trial might have gone on, and ended because the service had settled.
 	Settled bool `json:"settled,omitempty"`
-	// Leaks is set only in run logs of earlier versions, which ended a trial for these leaks.
-	Leaks []Unsettled `json:"leaks,omitempty"`
 	// Job is nil for a service.
 	Job *JobRun `json:"job,omitempty"`
 	// Stopped says why the trial ended early.
@@ -51,8 +49,6 @@ type Observation struct {
 	Programs []Program `json:"programs,omitempty"`
 	// Kills that nobody asked for, in order of time.
 	Kills []Kill `json:"kills,omitempty"`
-	// PileUp is set only in run logs of earlier versions. It followed the load, and no other figure counts it.
-	PileUp *PileUp `json:"pile_up,omitempty"`
 	// Stall is absent unless the purpose of the trial was Stalled.
 	Stall *StallRun `json:"stall,omitempty"`
 	// Dependencies are absent unless a sidecar in a cluster has looked for them, as in the first trial of a search.

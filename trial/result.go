@@ -112,38 +112,22 @@ type ChangedValue struct {
 	// To is then the same target as a percentage of the new request, for a manifest that can hold no absolute one.
 	AbsoluteField string `json:"absolute_field,omitempty"`
 	AbsoluteTo    string `json:"absolute_to,omitempty"`
-	// Percent is only in the files of one earlier build, which wrote an absolute target into Field and To, and a From
-	// like "80%". It is the same target as a percentage of the new request.
-	Percent string `json:"percent,omitempty"`
 	// SameLoad is true if the new target of an HPA acts at the same usage of a Pod as today's.
 	SameLoad bool `json:"same_load,omitempty"`
 }
 
 // IsAbsolute reports whether an absolute target replaces a percentage.
-func (v ChangedValue) IsAbsolute() bool { return v.AbsoluteTo != "" || v.Percent != "" }
+func (v ChangedValue) IsAbsolute() bool { return v.AbsoluteTo != "" }
 
 // AsAbsolute returns the change as the patch makes it. If an absolute target replaces a percentage, Field and To are
-// those of the absolute target, and Percent has the percentage.
+// those of the absolute target, and From is like "80%".
 func (v ChangedValue) AsAbsolute() ChangedValue {
 	if v.AbsoluteTo == "" {
 		return v
 	}
 	return ChangedValue{
 		Name: strings.TrimSuffix(v.Name, " in %"), Field: v.AbsoluteField,
-		From: v.From + "%", To: v.AbsoluteTo, Percent: v.To, SameLoad: v.SameLoad,
-	}
-}
-
-// AsPercentage returns the change for a manifest that can hold no absolute target.
-func (v ChangedValue) AsPercentage() ChangedValue {
-	if v.Percent == "" {
-		v.AbsoluteField = ""
-		v.AbsoluteTo = ""
-		return v
-	}
-	return ChangedValue{
-		Name: v.Name + " in %", Field: strings.Replace(v.Field, ".averageValue", ".averageUtilization", 1),
-		From: strings.TrimSuffix(v.From, "%"), To: v.Percent, SameLoad: v.SameLoad,
+		From: v.From + "%", To: v.AbsoluteTo, SameLoad: v.SameLoad,
 	}
 }
 

@@ -1,8 +1,6 @@
 package trial
 
 import (
-	"cmp"
-	"encoding/json"
 	"fmt"
 	"time"
 
@@ -36,30 +34,6 @@ type Stall struct {
 	Failure string `json:"failure,omitempty"`
 	// Survives is a higher limit at which it survived. It is 0 unless there is a Failure, and such a limit was found.
 	Survives scenarios.Bytes `json:"survives_at_bytes,omitempty"`
-
-	// The other fields are set only in the results of earlier releases, which extended a line of measurements to
-	// InFlight requests. Computed is the end of that line. Fits is how many requests the limit had room for, and Covers
-	// is the stall that brings them.
-	KeepsLimit bool            `json:"keeps_limit,omitempty" jsonschema:"nullable"`
-	Killed     bool            `json:"killed,omitempty" jsonschema:"nullable"`
-	Line       []PileUpPoint   `json:"line,omitempty" jsonschema:"nullable"`
-	Computed   scenarios.Bytes `json:"computed_bytes,omitempty" jsonschema:"nullable"`
-	LevelsOff  bool            `json:"levels_off,omitempty" jsonschema:"nullable"`
-	Fits       int             `json:"fits_in_flight,omitempty" jsonschema:"nullable"`
-	Covers     time.Duration   `json:"covers_ns,omitempty" jsonschema:"nullable"`
-	CoversAny  bool            `json:"covers_any,omitempty" jsonschema:"nullable"`
-}
-
-// MarshalJSON writes null for each key of earlier releases that has no value, because a released key never goes away.
-func (s Stall) MarshalJSON() ([]byte, error) {
-	type plain Stall
-	text, err := json.Marshal(plain(s))
-	keys := map[string]json.RawMessage{"keeps_limit": nil, "killed": nil, "line": nil, "computed_bytes": nil,
-		"levels_off": nil, "fits_in_flight": nil, "covers_ns": nil, "covers_any": nil}
-	if err := cmp.Or(err, json.Unmarshal(text, &keys)); err != nil {
-		return nil, err
-	}
-	return json.Marshal(keys)
 }
 
 // Outcome returns the words that follow the reason for a memory limit, such as "it survived a stall of 30 s". If the

@@ -19,8 +19,6 @@ type Settle struct {
 	Sizing bool `json:"sizing,omitempty"`
 	// Leaks is true if the trial does not go on, because a leak test follows up what has grown in it.
 	Leaks bool `json:"looks_for_leaks,omitempty"`
-	// HeapsFollow is set only in run logs of earlier versions.
-	HeapsFollow bool `json:"heaps_follow,omitempty"`
 }
 
 // Unsettled is a figure that was still changing at the end of a trial.
@@ -37,8 +35,6 @@ type Unsettled struct {
 	LiveData bool `json:"live_data,omitempty"`
 	// Counted is absent unless the figure counts descriptors, threads or connections instead of bytes.
 	Counted LeakKind `json:"counted,omitempty"`
-	// InHeap is set only by earlier versions: the memory looked flat, but data may have grown inside a JVM's heap.
-	InHeap bool `json:"may_grow_in_heap,omitempty"`
 	// Limit of the memory; 0: none.
 	Limit scenarios.Bytes `json:"memory_limit_bytes,omitempty"`
 }
@@ -201,8 +197,6 @@ func (u Unsettled) String() string {
 		return "there are too few samples of " + name
 	case u.Counted != "":
 		return Leak{Container: u.Container, Kind: u.Counted, PerHour: u.PerHour}.String()
-	case u.InHeap:
-		return name + " has not been level for long enough to rule out that data grows inside its heap"
 	case u.Metric == metric.CPUUse && u.PerHour < 0:
 		return name + " is still falling"
 	case u.Metric == metric.CPUUse:

@@ -65,8 +65,6 @@ type Step struct {
 	KeptLimits []string `json:"kept_limits,omitempty"`
 	// KnownLevels names those of them whose request production sets. Nor does it go on for growth that can't reach it.
 	KnownLevels []string `json:"known_levels,omitempty"`
-	// GrowthAllowed is set only in run logs of earlier versions, in bytes an hour. Settle.Leaks has taken its place.
-	GrowthAllowed map[string]float64 `json:"growth_allowed_bytes_per_hour,omitempty"`
 	// PlateauIn is the number of the trial that has shown where memory settles, so that this soak need not; 0: none has.
 	PlateauIn int `json:"plateau_in_trial,omitempty"`
 	// Within is how long the run of a Job may take; 0: any time.
@@ -89,10 +87,6 @@ type Step struct {
 	CollectedHeaps []string `json:"collected_heaps,omitempty"`
 	// DumpsGoroutines is true if the Go programs among those are ended after DumpAfter, to list their goroutines.
 	DumpsGoroutines bool `json:"dumps_goroutines,omitempty"`
-	// PileUp is set only in run logs of earlier versions, which sent so many requests at once after the load.
-	PileUp int `json:"pile_up_requests,omitempty"`
-	// TightHeaps is set only in run logs of earlier versions, whose soak kept the heap of a JVM small instead.
-	TightHeaps []string `json:"tight_heaps,omitempty"`
 	// Whole marks the soak at values that may be printed.
 	Whole bool `json:"run_whole"`
 	// ToTheEnd is true if the load goes on although an SLO is lost, so that the trial can be compared with another.

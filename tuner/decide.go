@@ -50,7 +50,7 @@ func searcherOf(goal trial.Goal, trials []trial.Trial) searcher {
 
 func (s *search) decide() trial.Step {
 	step := s.settling(s.goal.Timed(s.next()))
-	step.FullHeaps, step.CollectedHeaps, step.TightHeaps = s.fullHeaps(step), s.collectedHeaps(step), nil
+	step.FullHeaps, step.CollectedHeaps = s.fullHeaps(step), s.collectedHeaps(step)
 	step.Settings = s.goal.Allowed(step.Settings)
 	return s.onLastReplicas(step)
 }

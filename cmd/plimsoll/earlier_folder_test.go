@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -56,17 +55,17 @@ func TestReportOfAnEarlierFolder(t *testing.T) {
 		"report":                              "342m  342m passed",
 		"report plimsoll-report/run.plimsoll": "74Mi  74Mi passed",
 		"report -o wide":                      " 11  confirming soak",
-		"report -o yaml":                      "    derived: 342\n",
+		"report -o yaml":                      "    recommended: 342\n",
 		"report -o name":                      "simulated/web\n",
 		"report -o csv":                       "app,CPU limit,1000,342,\"trials 1–3, 8–11\",100m: CPU pegged (trial 2)\n",
-		"report -o openmetrics":               `setting="limit",stage="derived"} 0.342`,
+		"report -o openmetrics":               `setting="limit",stage="recommended"} 0.342`,
 		"compare plimsoll-report/report.json plimsoll-report/report.json -o yaml": "- metric: p50 response time\n",
 	} {
 		if got := typed(t, line); !strings.Contains(got.Out, want) || strings.Contains(got.Err, "stays as it is") {
 			t.Errorf("%s: want %q in\n%s%s", line, want, got.Out, got.Err)
 		}
 	}
-	if report := string(stored(t, reportdir.ReportName)); !strings.Contains(report, `"recommended": 342`) || !strings.Contains(report, `"sigma_ln": 0.042`) {
+	if report := string(stored(t, reportdir.ReportName)); !strings.Contains(report, `"recommended": 342`) || !strings.Contains(report, `".result.sigma_ln": 0.042`) {
 		t.Error("report.json lacks today's keys, or the old values")
 	}
 }
@@ -83,28 +82,19 @@ func TestAFullerReportIsNotReplaced(t *testing.T) {
 		if got := typed(t, "report"); !strings.Contains(got.Err, why) || !bytes.Equal(stored(t, reportdir.ReportName), report) {
 			t.Errorf("report.json was replaced, or %q is not said:\n%s", why, got.Err)
 		}
-		typed(t, "tune --resume")
-		kept(t, "the report before --resume", report)
 	}
 }
 
-func TestResumeInAnEarlierFolder(t *testing.T) {
+func TestResumeKeepsAFullerReport(t *testing.T) {
 	inEarlierFolder(t)
-	log := earlier.Read(t, "c28e9f3/tune", reportdir.LogName)
-	if err := os.WriteFile("plimsoll-report/run.plimsoll", log[:len(log)/2], 0o644); err != nil { // killed in the middle
+	typed(t, "tune")
+	report := bytes.Replace(stored(t, reportdir.ReportName), []byte("{"), []byte(`{"remark": "reviewed",`), 1)
+	if err := os.WriteFile("plimsoll-report/latest/report.json", report, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if got := typed(t, "tune -f scenarios.yaml --resume"); !strings.Contains(got.Out,
-		"New requests and limits confirmed") {
-		t.Errorf("%+v", got)
-	}
-	if now := stored(t, reportdir.LogName); !bytes.HasPrefix(now, log[:len(log)/3]) || !bytes.Equal(now, stored(t, "latest/"+reportdir.LogName)) {
-		t.Error("the log at the top is not the earlier one, continued")
-	}
-	answer := regexp.MustCompile(`(?s)"headline".*"scenario_file"`)
-	saved := answer.FindString(string(stored(t, reportdir.ReportName)))
-	if got := typed(t, "report -o json"); saved == "" || answer.FindString(got.Out) != saved || !strings.Contains(got.Out, "EO3QNSG5BJR5") {
-		t.Error("the log does not give the report of the resumed search")
+	typed(t, "tune --resume")
+	if !bytes.Equal(stored(t, "latest/report.1.json"), report) {
+		t.Error("report.1.json is not the report from before --resume")
 	}
 }
 

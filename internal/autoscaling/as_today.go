@@ -162,7 +162,6 @@ func (v view) recordedTarget(h HPA, m Metric) (int, bool) {
 	})
 	for _, change := range v.measured.asToday.recorded {
 		for _, value := range change.Values {
-			value = value.AsPercentage()
 			same := change.Name == h.Name && value.Field == h.fieldOf(at) && m.Target == Utilization
 			if same && (m.value() == value.From || m.value() == value.To) {
 				target, err := strconv.Atoi(value.To)

@@ -33,7 +33,7 @@ func lighterTest(tested, live float64, limit scenarios.MilliCPU) *Measured {
 // fittedTarget is that of the first metric after Fit, as a percentage.
 func fittedTarget(s Snapshot, m *Measured) int {
 	for _, change := range Fit(s, m).Changes {
-		target, _ := strconv.Atoi(change.Values[0].AsPercentage().To)
+		target, _ := strconv.Atoi(change.Values[0].To)
 		return target
 	}
 	return s.HPAs[0].Metrics[0].Utilization

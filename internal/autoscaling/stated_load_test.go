@@ -28,7 +28,7 @@ func TestTheHPAKeepsNoMorePodsThanTheStatedLoadNeeds(t *testing.T) {
 	} {
 		s, target := app().limits(500, 0, 256*mi, 256*mi).hpa(trial.CPU, 50), ""
 		for _, change := range Fit(s, c.m).Changes {
-			target = change.Values[0].AsPercentage().To
+			target = change.Values[0].To
 		}
 		if kept := KeptPods(s, c.m, 4); target != c.target || *kept != (trial.KeptPods{Before: 3, After: c.pods}) {
 			t.Errorf("%s: target %q, %+v", name, target, kept)

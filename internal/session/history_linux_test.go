@@ -193,7 +193,7 @@ func changedAutoscalers(w history.Workload, tuned trial.Result) (problems []stri
 		l, after := trial.Limit{Container: "app", Resource: trial.Resource(resource)}, before
 		for _, change := range tuned.Autoscalers {
 			if v := change.Values[0]; strings.Contains(v.Name, "target") {
-				after, _ = strconv.Atoi(v.AsPercentage().To)
+				after, _ = strconv.Atoi(v.To)
 			}
 		}
 		earlier := int64(after)*tuned.Settings.Request(l) < int64(before)*today.Request(l)

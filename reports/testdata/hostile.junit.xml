@@ -36,7 +36,7 @@
     </testcase>
   </testsuite>
   <testsuite name="plimsoll harbour&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d trials" tests="5" failures="0" skipped="1" time="315.000" timestamp="2026-03-14T09:26:53">
-    <testcase classname="plimsoll.harbour&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d.trials" name="trial 1: ample limits" time="63.000">
+    <testcase classname="plimsoll.harbour&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d.trials" name="trial 1: generous limits" time="63.000">
       <system-out>passed: every SLO met; p99 37 ms (SLO 200 ms)&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d.trials" name="trial 2: app&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;\x1b[31m|`\x0a::error::=1+1\u202e&#39;&#34;\x0d CPU limit 2000m → 306m" time="63.000">

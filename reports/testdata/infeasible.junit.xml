@@ -19,13 +19,13 @@
     </testcase>
   </testsuite>
   <testsuite name="plimsoll harbour trials" tests="3" failures="0" skipped="0" time="12.000" timestamp="2026-03-14T09:26:53">
-    <testcase classname="plimsoll.harbour.trials" name="trial 1: ample limits" time="4.000">
+    <testcase classname="plimsoll.harbour.trials" name="trial 1: generous limits" time="4.000">
       <system-out>failed: app (replica 0) was OOM-killed before it was Ready, at a memory limit of 40Mi</system-out>
     </testcase>
-    <testcase classname="plimsoll.harbour.trials" name="trial 2: ample limits" time="4.000">
+    <testcase classname="plimsoll.harbour.trials" name="trial 2: generous limits" time="4.000">
       <system-out>failed: app (replica 0) was OOM-killed before it was Ready, at a memory limit of 40Mi</system-out>
     </testcase>
-    <testcase classname="plimsoll.harbour.trials" name="trial 3: ample limits" time="4.000">
+    <testcase classname="plimsoll.harbour.trials" name="trial 3: generous limits" time="4.000">
       <system-out>failed: app (replica 0) was OOM-killed before it was Ready, at a memory limit of 40Mi</system-out>
     </testcase>
   </testsuite>

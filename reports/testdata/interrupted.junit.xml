@@ -19,7 +19,7 @@
     </testcase>
   </testsuite>
   <testsuite name="plimsoll harbour trials" tests="7" failures="0" skipped="1" time="441.000" timestamp="2026-03-14T09:26:53">
-    <testcase classname="plimsoll.harbour.trials" name="trial 1: ample limits" time="63.000">
+    <testcase classname="plimsoll.harbour.trials" name="trial 1: generous limits" time="63.000">
       <system-out>passed: every SLO met; p99 37 ms (SLO 200 ms)</system-out>
     </testcase>
     <testcase classname="plimsoll.harbour.trials" name="trial 2: app CPU limit 2000m → 306m" time="63.000">

@@ -20,14 +20,17 @@ var files embed.FS
 // RunsWith are the runs that have a file of this name, such as "c28e9f3/tune".
 func RunsWith(t testing.TB, name string) []string {
 	t.Helper()
-	all, err := fs.Glob(files, "testdata/*/*/"+name+"*")
-	if err != nil || len(all) == 0 {
+	var runs []string
+	err := fs.WalkDir(files, "testdata", func(file string, _ fs.DirEntry, err error) error {
+		if strings.TrimSuffix(path.Base(file), ".gz") == name {
+			runs = append(runs, strings.TrimPrefix(path.Dir(file), "testdata/"))
+		}
+		return err
+	})
+	if err != nil || len(runs) == 0 {
 		t.Fatalf("no run has a %s: %v", name, err)
 	}
-	for i, file := range all {
-		all[i] = strings.TrimPrefix(path.Dir(file), "testdata/")
-	}
-	return all
+	return runs
 }
 
 // Read returns a file of a run, unpacked.

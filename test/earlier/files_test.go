@@ -4,16 +4,16 @@ import (
 	"bytes"
 	"encoding/csv"
 	"encoding/json"
-	"fmt"
+	"errors"
 	"io"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling/replay"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
+	"github.com/plimsoll/plimsoll/internal/store/oldkeys"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/reports"
@@ -21,54 +21,43 @@ import (
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
 
-// values adds every value of a JSON document but null to all, by its path.
-func values(all map[string]any, path string, v any) map[string]any {
-	switch v := v.(type) {
-	case nil:
-	case map[string]any:
-		for key, item := range v {
-			values(all, path+"."+key, item)
-		}
-	case []any:
-		for i, item := range v {
-			values(all, fmt.Sprintf("%s[%d]", path, i), item)
-		}
-	default:
-		all[path] = v
+// written returns what write makes of an opened file.
+func written[T any](t *testing.T, write func(io.Writer, T) error, opened T) []byte {
+	t.Helper()
+	var text bytes.Buffer
+	if err := write(&text, opened); err != nil {
+		t.Fatal(err)
 	}
-	return all
+	return text.Bytes()
 }
 
-// reworded are sentences for people, and what docs/upgrade.md lists as changed. They must be there, and may differ.
-var reworded = regexp.MustCompile(`^\.(headline|saving\.text|limits\[\d+\]\.searched|(goal|scenario_file)\.tuning\.start)$`)
-
-// holdsAll fails if the report of run lacks or changes a value of the stored one. Keys at the top that begin with except are left out.
-func holdsAll(t *testing.T, stored []byte, run reports.Run, except ...string) {
+// wantWholeReport fails if the report of run lacks or changes a value of the stored one, also after that report has
+// been read again. Paths that begin with one of except are left out.
+func wantWholeReport(t *testing.T, stored []byte, run reports.Run, except ...string) {
 	t.Helper()
-	writesAll(t, stored, run, reports.JSON, except...)
+	today := written(t, reports.JSON, run)
+	wantAllValues(t, stored, today, except...)
+	again, err := reports.ReadJSON(today)
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantAllValues(t, stored, written(t, reports.JSON, again), except...)
 	if err := reports.HTML(io.Discard, run); err != nil {
 		t.Error(err)
 	}
 }
 
-// writesAll fails if write loses or changes a value of the stored JSON.
-func writesAll[T any](t *testing.T, stored []byte, opened T, write func(io.Writer, T) error, except ...string) {
-	t.Helper()
-	var today bytes.Buffer
-	var before, after any
-	if err := write(&today, opened); err != nil {
-		t.Fatal(err)
-	}
-	if json.Unmarshal(stored, &before) != nil || json.Unmarshal(today.Bytes(), &after) != nil {
-		t.Fatal("a report is no JSON")
-	}
-	for _, key := range except {
-		delete(before.(map[string]any), key)
-	}
-	now := values(map[string]any{}, "", after)
-	for path, was := range values(map[string]any{}, "", before) {
-		if is, found := now[path]; !found || is != was && !reworded.MatchString(path) {
-			t.Errorf("%s was %v, and is %v", path, was, is)
+func TestEachReleaseHasAReportAndALog(t *testing.T) {
+	want := []string{"12e0d0f4", "17c5b4cd", "1aff9347", "1ce321eb", "9e34f44", "a5042d0a", "aa55a5f1", "c28e9f3",
+		"d3d276e3", "f89d3560"}
+	for _, name := range []string{"report.json", "run.plimsoll"} {
+		var got []string
+		for _, run := range RunsWith(t, name) {
+			release, _, _ := strings.Cut(run, "/")
+			got = append(got, release)
+		}
+		if got = slices.Compact(got); !slices.Equal(got, want) {
+			t.Errorf("%v have a %s, want %v", got, name, want)
 		}
 	}
 }
@@ -81,7 +70,7 @@ func TestReportsOpenWhole(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			holdsAll(t, stored, run)
+			wantWholeReport(t, stored, run)
 		})
 	}
 }
@@ -107,9 +96,9 @@ func TestLogsOpenWhole(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			holdsAll(t, Read(t, name, "report.json"), run, "compat")
+			wantWholeReport(t, Read(t, name, "report.json"), run, ".compat.")
 			run.Trials = open(t, name).Trials // not those of a report that the log may end with
-			holdsAll(t, Read(t, name, "report.json"), run, "compat")
+			wantWholeReport(t, Read(t, name, "report.json"), run, ".compat.")
 		})
 	}
 }
@@ -121,7 +110,7 @@ func TestFleetsOpenWhole(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		writesAll(t, stored, fleet, reports.FleetJSON)
+		wantAllValues(t, stored, written(t, reports.FleetJSON, fleet))
 	}
 }
 
@@ -141,7 +130,8 @@ func openScan(t *testing.T, run string) (scan ranking.Ranking) {
 // The two sentences are written anew each time.
 func TestScansOpenWhole(t *testing.T) {
 	for _, name := range RunsWith(t, "scan.json") {
-		writesAll(t, Read(t, name, "scan.json"), openScan(t, name), reports.ScanJSON, "not_known", "next")
+		today := written(t, reports.ScanJSON, openScan(t, name))
+		wantAllValues(t, Read(t, name, "scan.json"), today, ".not_known", ".next")
 	}
 }
 
@@ -166,24 +156,47 @@ func TestColumnsOfScansStay(t *testing.T) {
 	}
 }
 
-// No command reads findings or replays, but programs do, with the types of package reports.
-func TestFindingsAndReplaysOpenWhole(t *testing.T) {
-	decode := func(run, name string, into any) []byte {
-		stored := Read(t, run, name)
-		if err := json.Unmarshal(stored, into); err != nil {
-			t.Fatalf("%s: %v", run, err)
-		}
-		return stored
-	}
+// No command reads findings, but a report has them in the same shape.
+func TestFindingsOpenWhole(t *testing.T) {
 	for _, name := range RunsWith(t, "findings.json") {
+		stored := Read(t, name, "findings.json")
+		converted, err := oldkeys.ConvertJSON(stored)
 		var findings struct{ Workloads []reports.Compat }
-		stored := decode(name, "findings.json", &findings)
-		writesAll(t, stored, findings.Workloads, reports.FindingsJSON)
+		if err := errors.Join(err, json.Unmarshal(converted, &findings)); err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		wantAllValues(t, stored, written(t, reports.FindingsJSON, findings.Workloads))
 	}
+}
+
+func TestReplaysOpenWhole(t *testing.T) {
 	for _, name := range RunsWith(t, "replay.json") {
-		var replay replay.Result
-		stored := decode(name, "replay.json", &replay)
-		writesAll(t, stored, replay, reports.ReplayJSON)
+		stored := Read(t, name, "replay.json")
+		var result replay.Result
+		if err := json.Unmarshal(stored, &result); err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		wantAllValues(t, stored, written(t, reports.ReplayJSON, result))
+	}
+}
+
+// The nulls and duplicates that later releases wrote for old readers are no values to keep.
+func TestOnlyValuesWithoutASuccessorAreRetired(t *testing.T) {
+	for name, path := range map[string]string{
+		"c28e9f3/tune":   ".result.sigma_ln",
+		"aa55a5f1/tune":  ".result.evidence[1].safe_limit.stall.line",
+		"12e0d0f4/stall": "",
+		"17c5b4cd/leak":  "",
+		"17c5b4cd/tune":  "",
+	} {
+		run, err := reports.ReadJSON(Read(t, name, "report.json"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		hasKey := bytes.Contains(written(t, reports.JSON, run), []byte(`"retired"`))
+		if wantsKey := path != ""; hasKey != wantsKey || (run.Retired[path] != nil) != wantsKey {
+			t.Errorf("%s: the retired values are %v, want %q among them", name, run.Retired, path)
+		}
 	}
 }
 

@@ -58,7 +58,7 @@ var mayImport = map[string][]string{
 	"workload/container": {"fault", "input", "display/redact", "display/shell", "scenarios", "trial", "sizing/runtimes", "observer", "observer/cgroup", "loadgen", "loadgen/remote", "loadgen/wire",
 		"kubernetes/image", "kubernetes/sidecar", "store/runlog", "workload/container/compose", "workload/container/inside"},
 	"workload/sim":          {"scenarios", "trial", "trial/metric"},
-	"store/oldkeys":         {"scenarios", "trial", "trial/metric", "autoscaling"},
+	"store/oldkeys":         {"input/packed", "scenarios", "trial", "trial/metric"},
 	"store/runlog":          {"store/oldkeys", "input", "input/packed", "scenarios", "trial"},
 	"observer":              {"scenarios", "trial"},
 	"observer/kube":         {"scenarios", "trial", "kubernetes", "remoteload/clock"},

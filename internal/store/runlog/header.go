@@ -10,8 +10,8 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// formatVersion of new records. Older ones can be read, newer ones not. docs/upgrade.md says which changes need a new number.
-const formatVersion = 2
+// formatVersion is the format of new logs. Older logs are converted when they are read, and newer ones are refused.
+const formatVersion = 3
 
 // Command is the command that wrote a log. It says what the trials were for.
 type Command string
@@ -73,8 +73,8 @@ type Contents struct {
 	Coexistence []byte
 	// Report is the finished report.json; empty if the run did not get so far, or went on.
 	Report []byte
-	// Retired are the values of an older log that today's types have no field for.
-	Retired oldkeys.Keys
+	// Retired are the values of an older log whose keys have no successor.
+	Retired oldkeys.Retired
 	// Repair says what is wrong with the last record.
 	Repair *Repair
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/input/packed"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/store/oldkeys"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -18,7 +19,7 @@ type payload struct {
 	Result      *trial.Step  `json:"result,omitempty"`
 	Coexistence []byte       `json:"beside,omitempty"`
 	Report      []byte       `json:"report,omitempty"`
-	// Format of the records that follow.
+	// Format is that of the records that follow. Only a log that a later build has resumed has such a record.
 	Format int `json:"format_version,omitempty"`
 }
 
@@ -54,8 +55,9 @@ func count(flags ...bool) int {
 	return lists.Count(flags, func(isSet bool) bool { return isSet })
 }
 
-// checkFormat returns errNewerFormat for a newer format. It reads no other field, because those may have changed.
-func checkFormat(header []byte) error {
+// formatOf returns the format that a header names, or errNewerFormat. It reads no other field, because those may have
+// changed.
+func formatOf(header []byte) (int, error) {
 	var v struct {
 		Header struct {
 			Format   int    `json:"format_version"`
@@ -63,34 +65,38 @@ func checkFormat(header []byte) error {
 		} `json:"header"`
 	}
 	if err := packed.Decode(header, &v); err != nil {
-		return err
+		return 0, err
 	}
 	if v.Header.Format > formatVersion {
-		return fmt.Errorf("%w: format %d by plimsoll %q; this one reads up to %d", errNewerFormat, v.Header.Format,
+		return 0, fmt.Errorf("%w: format %d by plimsoll %q; this one reads up to %d", errNewerFormat, v.Header.Format,
 			v.Header.Plimsoll, formatVersion)
 	}
-	return nil
+	return v.Header.Format, nil
 }
 
 // assemble decodes payloads, at least one. After an error, end is the index of the record that caused it.
 func assemble(payloads [][]byte) (c Contents, end int, err error) {
-	if err := checkFormat(payloads[0]); err != nil {
+	format, err := formatOf(payloads[0])
+	if err != nil {
 		return c, 0, err
 	}
-	for i, b := range payloads {
-		p, err := decode(b)
-		if err != nil {
-			return c, i, err
-		}
-		if err = c.add(p, i); err == nil && c.Header.Format == 1 {
-			err = c.keepRetired(b)
-		}
-		if err != nil {
-			return c, i, err
-		}
+	isOld := format < formatVersion
+	if isOld {
+		c.Retired = oldkeys.Retired{}
 	}
-	if c.Header.Format == 1 {
-		c.upgrade()
+	for i, b := range payloads {
+		if isOld {
+			if b, err = c.Retired.ConvertRecord(b, len(c.Trials), len(c.Extra)); err != nil {
+				return c, i, err
+			}
+		}
+		p, err := decode(b)
+		if err == nil {
+			err = c.add(p, i)
+		}
+		if err != nil {
+			return c, i, err
+		}
 	}
 	return c, len(payloads), nil
 }
@@ -111,14 +117,12 @@ func (c *Contents) add(p payload, i int) error {
 	case p.Format != 0 && p.Format <= c.Header.Format:
 		return fmt.Errorf("format %d follows format %d, but a log can only go on in a newer one", p.Format, c.Header.Format)
 	case p.Format != 0:
-		c.upgrade()
-		c.giveHeadroom()
+		c.Retired.FillHeadroom(&c.Header.File.Tuning, &c.Header.Goal.Tuning)
 		c.Header.Format = p.Format
 	case p.Trial != nil && p.Trial.Number != len(c.Trials)+1:
 		return fmt.Errorf("trial %d where trial %d belongs", p.Trial.Number, len(c.Trials)+1)
 	case p.Trial != nil:
 		c.Trials, c.Extra, c.Result, c.Coexistence, c.Report = append(c.Trials, *p.Trial), nil, nil, nil, nil
-		c.Retired.Result = nil
 	case p.Extra != nil:
 		c.Extra, c.Report = append(c.Extra, *p.Extra), nil
 	case len(p.Coexistence) > 0 && c.Result == nil:
@@ -128,7 +132,7 @@ func (c *Contents) add(p payload, i int) error {
 	case len(p.Report) > 0:
 		c.Report = p.Report
 	default:
-		c.Result, c.Report, c.Retired.Result = p.Result, nil, nil
+		c.Result, c.Report = p.Result, nil
 	}
 	return nil
 }

@@ -122,7 +122,7 @@ func withChanges(t *testing.T, s autoscaling.Snapshot, changes []trial.Autoscale
 	s.HPAs, s.VPAs = slices.Clone(s.HPAs), slices.Clone(s.VPAs)
 	for _, c := range changes {
 		for _, v := range c.Values {
-			n, _ := strconv.Atoi(strings.TrimRight(v.AsPercentage().To, "mMGi"))
+			n, _ := strconv.Atoi(strings.TrimRight(v.To, "mMGi"))
 			bytes := scenarios.Bytes(n) * scenarios.MiB
 			if strings.HasSuffix(v.To, "Gi") {
 				bytes *= 1024

@@ -22,7 +22,12 @@ change at any time.
 |---|---|
 `
 
-const formatsEnd = "\nThis data has no version:\n\n" +
+const formatsEnd = "\nWhen `report` writes an old run again, it uses today's keys. " +
+	"If the run has values whose keys have no successor, they\n" +
+	"stand under `retired`, each by its old path, as in `{\".result.sigma_ln\": 0.042}`. " +
+	"A new run has no such key.\n" +
+	"`--resume` continues only the runs of the same build, which it knows by the SHA-256 of the program.\n" +
+	"\nThis data has no version:\n\n" +
 	"- the annotations `plimsoll.dev/skip` and `plimsoll.dev/min-requests`\n" +
 	"- the JSON of `load`, `preflight` and `compare`, the CSV of `scan` and of fleets, and the file of `--hdr-log`\n" +
 	"- `plimsoll/settings.yaml` and `plimsoll/images/VERSION` in your configuration directory\n" +

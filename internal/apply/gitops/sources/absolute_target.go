@@ -11,9 +11,10 @@ import (
 
 // makeAbsolute prepares the autoscaler of the checkout for an absolute target, and returns the value to write.
 // That is a percentage if the manifest can hold no other target: autoscaling/v1 has none, and charts offer none.
-func (c *changer) makeAbsolute(scaler trial.AutoscalerChange, v trial.ChangedValue, patch any) trial.ChangedValue {
+func (c *changer) makeAbsolute(scaler trial.AutoscalerChange, percent trial.ChangedValue,
+	patch any) trial.ChangedValue {
+	v := percent.AsAbsolute()
 	name := scaler.Kind + " " + scaler.Name + " " + v.Name
-	percent := v.AsPercentage()
 	onlyPercentages := render.Word(c.Value, "apiVersion") == "autoscaling/v1" || (c.Root != nil && c.Root.Chart != nil)
 	if onlyPercentages {
 		c.warnings = append(c.warnings, percentageWarning(scaler, percent))

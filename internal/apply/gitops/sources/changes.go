@@ -197,7 +197,7 @@ func (c *changer) changeAutoscaler(scaler trial.AutoscalerChange) error {
 	}
 	for _, v := range scaler.Values {
 		if v.IsAbsolute() {
-			v = c.makeAbsolute(scaler, v.AsAbsolute(), patch[0])
+			v = c.makeAbsolute(scaler, v, patch[0])
 		}
 		name := scaler.Kind + " " + scaler.Name + " " + v.Name
 		to, err := yamledit.Read([]byte(v.To))

@@ -1,7 +1,8 @@
 package scenarios
 
-// What older files say. They are read, with a warning that names the new way.
+// This file reads the keys and values that only old scenario files have. Each gets a warning that says what to write.
 
+// safetyField returns the key tuning.safety, whose value is checked and then ignored.
 func safetyField() field {
 	v := scalar(new(float64), percent(0.51, 0.999))
 	read := v.read
@@ -9,7 +10,7 @@ func safetyField() field {
 		r.warn(n, "has no effect any more; remove it. tuning.headroom says what is added to the need")
 		return read(r, n)
 	}
-	return field{key: "safety", value: v, doc: "Deprecated, and has no effect: use headroom."}
+	return field{key: "safety", value: v, doc: "Only for old files, and has no effect: use headroom."}
 }
 
 // startValue also takes "relaxed", the older name of Ample.
