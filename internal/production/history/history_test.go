@@ -53,7 +53,7 @@ func TestCSVAsPeopleSaveIt(t *testing.T) {
 func TestCSVThatLeavesDoubt(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                                                    "none of its first 50 lines",
-		"PK\x03\x04":                                          "as CSV",
+		"PK\x03\x04\x14\x00":                                  "save the file as UTF-8 text",
 		"t;v\n1773403200;1.200\n1773403260;30":                "line 2: \"1.200\" may have thousands or decimals",
 		"t,a,b\n1773403200,1,2\n1773403260,3,4":               `Name one of "a", "b" with --column`,
 		"t,v\n1773403200,1\n1773403260,-3":                    "line 3, column v",
