@@ -65,7 +65,8 @@ func TestReportOfAnEarlierFolder(t *testing.T) {
 			t.Errorf("%s: want %q in\n%s%s", line, want, got.Out, got.Err)
 		}
 	}
-	if report := string(stored(t, reportdir.ReportName)); !strings.Contains(report, `"recommended": 342`) || !strings.Contains(report, `".result.sigma_ln": 0.042`) {
+	report := string(stored(t, reportdir.ReportName))
+	if !strings.Contains(report, `"recommended": 342`) || !strings.Contains(report, `".result.sigma_ln": 0.042`) {
 		t.Error("report.json lacks today's keys, or the old values")
 	}
 }
