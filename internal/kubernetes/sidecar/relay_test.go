@@ -92,6 +92,7 @@ func TestARelayHangsWithoutHarmToTheDependency(t *testing.T) {
 	if err := os.WriteFile(plan.Signal, []byte("now"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+	await(t, "stall", func() bool { return r.report(0, nil, nil).Began > 0 })
 	await(t, "end of the dependency's connection", func() bool { return dependency.open.Load() == 0 })
 	_ = ask(t, listen).Close() // it gives up
 	var waiting []net.Conn

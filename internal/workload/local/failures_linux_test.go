@@ -104,9 +104,7 @@ func TestNeverReady(t *testing.T) {
 	if begin(t, l, 0, 0) || len(l.Exits()) > 0 {
 		t.Errorf("Ready, or exits %+v", l.Exits())
 	}
-	if why := l.Instances()[0].Refusal; !strings.Contains(why, "refused") {
-		t.Errorf("its last probe: %q", why)
-	}
+	eventually(t, "a refused probe", func() bool { return strings.Contains(l.Instances()[0].Refusal, "refused") })
 }
 
 func TestWrongReadinessPath(t *testing.T) {
@@ -114,9 +112,10 @@ func TestWrongReadinessPath(t *testing.T) {
 	file.Workload.Readiness.HTTPPath = "/no-such-path"
 	file.Workload.Startup = 2 * time.Second
 	l := open(t, file)
-	if begin(t, l, 0, 0) || l.Instances()[0].Refusal != "status 404" {
-		t.Errorf("Ready, or its last probe: %q", l.Instances()[0].Refusal)
+	if begin(t, l, 0, 0) {
+		t.Fatal("Ready")
 	}
+	eventually(t, "a probe with status 404", func() bool { return l.Instances()[0].Refusal == "status 404" })
 }
 
 func TestNoSuchProgram(t *testing.T) {

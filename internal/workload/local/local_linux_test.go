@@ -67,15 +67,19 @@ func TestThrottlingIsCounted(t *testing.T) {
 	l := open(t, demo("-cpu-per-hit", "50ms"))
 	mustBegin(t, l, 200, 128*scenarios.MiB)
 	before := sample(t, l)
-	if err := hit(l, 10); err != nil {
-		t.Fatal(err)
-	}
-	after := sample(t, l)
+	var after observer.Sample
+	eventually(t, "throttled", func() bool { // on a busy machine, the service may get less than its limit for a while
+		if err := hit(l, 10); err != nil {
+			t.Fatal(err)
+		}
+		after = sample(t, l)
+		return *after.ThrottledPeriods > *before.ThrottledPeriods
+	})
 	span := after.At.Sub(before.At)
 	cores := (*after.CPU - *before.CPU).Seconds() / span.Seconds()
 	periods, throttled := *after.Periods-*before.Periods, *after.ThrottledPeriods-*before.ThrottledPeriods
 	t.Logf("limit 200m: used %.3f cores over %s, throttled in %d of %d periods", cores, span, throttled, periods)
-	if cores > 0.25 || throttled == 0 || periods < throttled || *after.ThrottledTime <= *before.ThrottledTime {
+	if cores > 0.25 || periods < throttled || *after.ThrottledTime <= *before.ThrottledTime {
 		t.Errorf("a 200m limit was not enforced or not counted")
 	}
 }
