@@ -203,3 +203,20 @@ func withAmounts(list core.ResourceList, cpu scenarios.MilliCPU, memory scenario
 	maps.DeleteFunc(list, func(_ core.ResourceName, q resource.Quantity) bool { return q.IsZero() })
 	return list
 }
+
+// Cores is the CPU that all its Pods use now, by the metrics API.
+func (d Deployed) Cores(ctx context.Context) (cores float64, err error) {
+	list, err := kubernetes.Paged(ctx, d.client.Metrics.MetricsV1beta1().PodMetricses(d.Namespace).List, "")
+	if err != nil {
+		return 0, err
+	}
+	for _, m := range list.Items {
+		if !slices.ContainsFunc(d.present.Pods, func(p *core.Pod) bool { return p.Name == m.Name }) {
+			continue
+		}
+		for _, c := range m.Containers {
+			cores += kubernetes.CPU(c.Usage).Cores()
+		}
+	}
+	return cores, nil
+}
