@@ -211,7 +211,8 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 	second := secondCopy{tested: r, before: &c.before}
 	m := baseline.Measurement{Goal: c.goal(r.bed.Goal), Say: r.Tell.Notice}
 	m.OpenBefore = func() (baseline.Version, error) { return second.open(ctx) }
-	if c.before.Name == subject.DeployedVersion && r.bed.Undeployed() { // it is a new service
+	isNewService := r.bed.Deployed != nil && !r.bed.Version.Deployed
+	if c.before.Name == subject.DeployedVersion && isNewService {
 		m.Versus.Stage = baseline.Absent
 	} else if c.before.Name != "" && r.fitsSecondCopy(c.before) {
 		m.Versus.Stage = baseline.Beside

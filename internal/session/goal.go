@@ -63,7 +63,6 @@ func (r *run) newHeader() runlog.Header {
 		Goal:          r.withScalers(r.bed.Goal),
 	}
 	if d := r.bed.Deployed; d != nil {
-		h.Build = d.Build()
 		h.Goal.Pods = d.Replicas()
 	}
 	if around := r.bed.Around; around != nil {

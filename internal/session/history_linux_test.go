@@ -74,7 +74,6 @@ type quietPods struct {
 	use history.Use
 }
 
-func (quietPods) Build() string { return "" }
 func (quietPods) Replicas() int { return 1 }
 
 func (quietPods) LivePeaks(context.Context) ([]trial.LiveUse, error) {

@@ -13,20 +13,8 @@ import (
 
 // newCollector returns the collector that reads production for the workload of bed.
 func (s *session) newCollector(tested *subject.Subject, bed *testbed.Testbed) *evidence.Collector {
-	return evidence.NewCollector(s.Production(), evidence.Tested{
-		File:               bed.File,
-		FilePath:           tested.Path,
-		Pods:               tested.Pods,
-		Goal:               bed.Goal,
-		Deployed:           bed.Deployed,
-		Undeployed:         bed.Undeployed(),
-		IsRelease:          s.Next != nil,
-		IsEntry:            bed.Nodes != nil,
-		HasPast:            bed.HasPast,
-		Known:              bed.Known,
-		Autoscalers:        bed.Snapshot(),
-		CanTestAutoscalers: bed.Coexist != nil,
-	})
+	return evidence.NewCollector(s.Production(),
+		evidence.Tested{Testbed: *bed, FilePath: tested.Path, Pods: tested.Pods, IsRelease: s.Next != nil})
 }
 
 // readProduction reads what a request costs in production, and what the live Pods use, before the first trial changes

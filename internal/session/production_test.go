@@ -93,7 +93,6 @@ func TestTheDeployedLimitDoesNotUnconfirmARelease(t *testing.T) {
 // podsWithALimit use little of their memory limit of 1Gi.
 type podsWithALimit struct{ testbed.Deployed }
 
-func (podsWithALimit) Build() string { return "" }
 func (podsWithALimit) Replicas() int { return 1 }
 
 func (podsWithALimit) LiveUse(context.Context) ([]trial.LiveUse, error) {

@@ -110,11 +110,13 @@ func OpenApplication(
 			return nil, errors.Join(fmt.Errorf("%s: %w", i.workload.Original(), err), a.Close())
 		}
 		if service := a.copies.Headless(n); service != "" && i.goal.Replicas > 1 {
-			bed.Warnings = append(bed.Warnings, fmt.Sprintf("callers saw one address for the headless Service %s, so one Pod may have had all of its load: "+
-				"tune %s alone if its values look too large", service, i.workload.Original()))
+			bed.Warnings = append(bed.Warnings, fmt.Sprintf("callers saw one address for the headless Service %s, "+
+				"so one Pod may have had all of its load: tune %s alone if its values look too large",
+				service, i.workload.Original()))
 		}
 		beds = append(beds, bed)
-		a.members, a.group = append(a.members, b), append(a.group, &group.Member{Workload: a.Workloads[n], Replicas: counted{copyOf(i), i.counters}})
+		a.members = append(a.members, b)
+		a.group = append(a.group, &group.Member{Workload: a.Workloads[n], Replicas: counted{copyOf(i), i.counters}})
 	}
 	if err := a.copies.Link(ctx); err != nil {
 		return nil, errors.Join(err, a.Close())

@@ -32,14 +32,14 @@ func (a *application) newTestbed(members []*testbed.Testbed) *testbed.Testbed {
 	b.Notes = slices.Compact(slices.Sorted(slices.Values(b.Notes)))
 	b.Advise = func(limits trial.Settings) (all []trial.RuntimeAdvice) {
 		for i, w := range a.Workloads {
-			all = append(all, trial.QualifiedIn(w, adviceFor(a, i, limits),
+			all = append(all, trial.QualifiedIn(w, a.adviceFor(i, limits),
 				func(a *trial.RuntimeAdvice) *string { return &a.Container })...)
 		}
 		return all
 	}
 	b.Follow = func(_ context.Context, limits trial.Settings, soak func(*testbed.Testbed) error) error {
 		for i, c := range a.members {
-			c.onCopy().copy.FollowAdvice(adviceFor(a, i, limits))
+			c.onCopy().copy.FollowAdvice(a.adviceFor(i, limits))
 		}
 		return soak(b)
 	}
@@ -47,7 +47,7 @@ func (a *application) newTestbed(members []*testbed.Testbed) *testbed.Testbed {
 }
 
 // adviceFor is none for a member that keeps its values.
-func adviceFor(a *application, member int, limits trial.Settings) []trial.RuntimeAdvice {
+func (a *application) adviceFor(member int, limits trial.Settings) []trial.RuntimeAdvice {
 	w := a.Workloads[member]
 	if own := w.Settings(limits); !slices.Equal(own, w.Today) {
 		return a.members[member].workload.Advise(own)

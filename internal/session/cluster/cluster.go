@@ -140,7 +140,7 @@ func (i inspection) newTestbed(ctx context.Context, b *tested, plan kube.Plan) *
 		File: w.File(), Goal: i.goal, Runner: b, Sender: b.runner, Pause: b.Pause, Close: sync.OnceValue(b.Close),
 		Warnings: i.warnings(plan), Notes: append(i.notes(), testbed.HiddenStalls(w.File().Traffic)...),
 		Deployed: b, Version: versionOf(w), Known: w.Configured(ctx), HasPast: w.Age() > policy.EnoughPast,
-		Advise: w.Advise, Nodes: b.nodes, Machine: b.nodes.Machine,
+		Build: w.Build(), Advise: w.Advise, Nodes: b.nodes, Machine: b.nodes.Machine,
 		WatchBusy: func() func(trial.Observation) *float64 { return b.nodes.Busy },
 	}
 }
@@ -155,9 +155,6 @@ func (b *tested) endInstruments() {
 	b.close()
 	b.trials.end()
 }
-
-// Build identifies what the workload's Pods run.
-func (b *tested) Build() string { return b.workload.Build() }
 
 // Replicas that the workload had when the run began.
 func (b *tested) Replicas() int { return b.workload.OriginalReplicas() }

@@ -3,7 +3,6 @@ package evidence
 import (
 	"context"
 
-	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/production/traffic"
 	"github.com/plimsoll/plimsoll/internal/session/testbed"
@@ -14,34 +13,18 @@ import (
 
 // Tested describes the workload under test to a Collector.
 type Tested struct {
-	// File is the scenario file, and FilePath is its path.
-	File     scenarios.File
+	// Testbed is as it is before production is read.
+	testbed.Testbed
+	// FilePath is the path of File.
 	FilePath string
 	// Pods is the number of Pods that each get the load of File in production.
 	Pods int
-	// Goal is the goal of the run, as it is before production is read.
-	Goal trial.Goal
-	// Deployed reads the live Pods. It is nil for a workload outside a cluster.
-	Deployed testbed.Deployed
-	// Undeployed is true if the workload exists only in manifests.
-	Undeployed bool
 	// IsRelease is true if the run tests another version than the deployed one.
 	IsRelease bool
-	// IsEntry is true if the workload is in a cluster, and the load goes straight to it. In an application, that is
-	// true of one workload only.
-	IsEntry bool
-	// HasPast is true if the workload is older than a day, or is a Job that has run.
-	HasPast bool
-	// Known is what the workload's settings, or the last runs of a Job, say about its memory.
-	Known []trial.LiveUse
-	// Autoscalers has the HPA and the other objects that act on the workload.
-	Autoscalers autoscaling.Snapshot
-	// CanTestAutoscalers is true if the run can end with a trial in which the autoscalers act.
-	CanTestAutoscalers bool
 }
 
 // isLive reports whether the workload has live Pods in a cluster.
-func (t Tested) isLive() bool { return t.Deployed != nil && !t.Undeployed }
+func (t Tested) isLive() bool { return t.Deployed != nil && t.Version.Deployed }
 
 // Collector reads production for one workload during one run, and keeps the readings.
 type Collector struct {
@@ -60,7 +43,7 @@ type Collector struct {
 
 // NewCollector returns a Collector that has not read anything yet.
 func NewCollector(source Source, tested Tested) *Collector {
-	tested.Deployed = source.Untouched.overlay(tested.Deployed)
+	tested.Deployed = source.Untouched.overlay(tested.Deployed, tested.Build)
 	readings := live.New(live.Workload{
 		Goal:          tested.Goal,
 		Deployed:      tested.isLive(),

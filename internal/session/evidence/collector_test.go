@@ -44,7 +44,7 @@ func TestALiveJVMIsAskedOnceATrialHasFoundIt(t *testing.T) {
 	pods := &livePods{}
 	today := trial.Settings{{Container: "app", Resources: scenarios.Resources{MemoryLimit: scenarios.GiB}}}
 	goal := trial.Goal{Before: today, Limits: []trial.Searched{{Limit: appMemory}}}
-	collector := NewCollector(Source{}, Tested{Goal: goal, Deployed: pods})
+	collector := NewCollector(Source{}, Tested{Goal: goal, Deployed: pods, Version: trial.Release{Deployed: true}})
 	collector.ReadBeforeTrials(t.Context(), runlog.Tune)
 	heap := &trial.Heap{Share: 0.75, Fillable: true}
 	collector.Live.AddTrial(trial.Observation{Programs: []trial.Program{{Container: "app", Heap: heap}}})

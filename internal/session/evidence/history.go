@@ -59,7 +59,7 @@ func (s Source) historyEnd() time.Time {
 // addHistory adds the recorded usage to the evidence, so that a search goes by the same history as "plimsoll scan".
 // Only the peaks are added for a Job, and for a command that tests the deployed version and is not "tune".
 func (c *Collector) addHistory(history live.History, command runlog.Command) {
-	past := survey.PastOf(history, c.tested.Autoscalers)
+	past := survey.PastOf(history, c.tested.Snapshot())
 	if c.tested.IsRelease && len(history.Demands) > 0 {
 		c.Live.HasPast = true
 	}
@@ -68,7 +68,7 @@ func (c *Collector) addHistory(history live.History, command runlog.Command) {
 		c.Live.AddPeaks(past)
 		return
 	}
-	if c.tested.CanTestAutoscalers && c.source.Cluster.Coexistence.Fits() {
+	if c.tested.Coexist != nil && c.source.Cluster.Coexistence.Fits() {
 		past.Aims = nil
 		past.Left = nil
 	}

@@ -55,7 +55,8 @@ func (s Source) ReadTrafficOfFile(ctx context.Context, file scenarios.File) (tra
 // in a soak. Later calls do nothing. In an application, only the requests of the entry are read.
 func (c *Collector) readTrafficOnce(ctx context.Context) {
 	mayRead := c.source.MayScrapePods && !c.source.Ignored
-	getsRequests := c.tested.IsEntry && sendsRequests(c.tested.File)
+	isEntry := c.tested.Nodes != nil // of the members of an application, only the entry has Nodes
+	getsRequests := isEntry && sendsRequests(c.tested.File)
 	isDue := mayRead && getsRequests && c.traffic == nil
 	if !isDue {
 		return

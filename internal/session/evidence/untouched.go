@@ -50,12 +50,12 @@ func (s Source) ReadUntouched(ctx context.Context, file scenarios.File) *Untouch
 }
 
 // overlay returns a Deployed that prefers the readings of u to the current readings of d. It returns d itself if u or
-// d is nil, or if another version has been deployed since u was read.
-func (u *Untouched) overlay(d testbed.Deployed) testbed.Deployed {
+// d is nil, or if u was read of another build than the one that d runs.
+func (u *Untouched) overlay(d testbed.Deployed, build string) testbed.Deployed {
 	if u == nil || d == nil {
 		return d
 	}
-	if d.Build() != u.Pods.Build {
+	if build != u.Pods.Build {
 		return d
 	}
 	return untouchedPods{Deployed: d, earlier: u.Pods, began: time.Now()}

@@ -11,8 +11,6 @@ import (
 
 type killedPods struct{ *livePods }
 
-func (killedPods) Build() string { return "1" }
-
 func (p killedPods) LivePeaks(ctx context.Context) ([]trial.LiveUse, error) {
 	peaks, err := p.livePods.LivePeaks(ctx)
 	return append(peaks, memoryUse(trial.LiveKilled, 1024)...), err
@@ -23,7 +21,8 @@ func TestAnEarlierTestRaisesNoFloor(t *testing.T) {
 		before := deployed.Reading{
 			Build: build, Use: memoryUse(trial.LiveUsage, 100), Peaks: memoryUse(trial.LivePeak, 120),
 		}
-		c := NewCollector(Source{Untouched: &Untouched{Pods: before}}, Tested{Deployed: killedPods{&livePods{}}})
+		tested := Tested{Deployed: killedPods{&livePods{}}, Build: "1", Version: trial.Release{Deployed: true}}
+		c := NewCollector(Source{Untouched: &Untouched{Pods: before}}, tested)
 		c.ReadBeforeTrials(t.Context(), runlog.Tune)
 		for i, kind := range []trial.LiveKind{trial.LiveUsage, trial.LivePeak} {
 			if got := c.Live.Most(appMemory, kind).Amount / mib; got != want[i] {

@@ -71,9 +71,9 @@ func (o Opener) openDocker(ctx context.Context, file scenarios.File, p Plan) (_ 
 		return nil, err
 	}
 	w.Emulated, w.MaySwap = project.Emulated(), project.MaySwap()
-	b := &testbed.Testbed{File: file, Build: project.Build(), Clock: testbed.Stopwatch(), Boosts: true, Advise: project.Advise,
-		Machine: func() trial.Machine { return project.Machine },
-		Close:   sync.OnceValue(func() error { defer engine.Close(); return project.Close(context.Background()) })}
+	b := &testbed.Testbed{File: file, Build: project.Build(), Clock: testbed.Stopwatch(), Boosts: true,
+		Advise: project.Advise, Machine: func() trial.Machine { return project.Machine },
+		Close: sync.OnceValue(func() error { defer engine.Close(); return project.Close(context.Background()) })}
 	b.Follow = func(_ context.Context, limits trial.Settings, soak func(*testbed.Testbed) error) error {
 		project.FollowAdvice(project.Advise(limits))
 		return soak(b)
@@ -132,7 +132,8 @@ func setServices(b *testbed.Testbed, project *container.Project) error {
 		goal.Heaps, goal.FillsHeaps, goal.Pods = project.Heaps(i), true, 1
 		a.Workloads = append(a.Workloads, trial.Workload{Name: c.Name, Goal: goal, Today: goal.Before})
 		c.Name = project.NameOf(c.Name)
-		b.Members = append(b.Members, &testbed.Testbed{File: own, Goal: goal, Machine: b.Machine, Known: project.Configured(i)})
+		member := &testbed.Testbed{File: own, Goal: goal, Machine: b.Machine, Known: project.Configured(i)}
+		b.Members = append(b.Members, member)
 		b.File.Workload.Containers = append(b.File.Workload.Containers, c)
 	}
 	if b.Goal = a.Goal(); len(b.Members) == 1 {

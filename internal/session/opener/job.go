@@ -25,7 +25,8 @@ func (o Opener) openJob(ctx context.Context, job subject.Subject, p Plan) (*test
 	return o.openLocalJob(ctx, job.File, p, runs)
 }
 
-func (o Opener) openLocalJob(ctx context.Context, file scenarios.File, p Plan, runs runner.Job) (*testbed.Testbed, error) {
+func (o Opener) openLocalJob(ctx context.Context, file scenarios.File, p Plan, runs runner.Job,
+) (*testbed.Testbed, error) {
 	w, err := local.New(file, local.Options{Notice: o.Tell.Notice})
 	if err != nil {
 		return nil, err

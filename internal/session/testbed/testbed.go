@@ -1,5 +1,5 @@
-// Package testbed defines Testbed, a workload that is ready for trials. Whatever opens a workload fills the one Testbed,
-// and the steps of a run read it.
+// Package testbed defines Testbed, a workload that is ready for trials. Whatever opens a workload fills the one
+// Testbed, and the steps of a run read it.
 package testbed
 
 import (
@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/nodes"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -21,7 +22,7 @@ type Testbed struct {
 	Runner trial.Runner
 	// Simulated is true if no real service is measured.
 	Simulated bool
-	// Build identifies what a Job in a cluster, or a container engine, runs.
+	// Build identifies what a cluster or a container engine ran when the run began.
 	Build string
 	// Clock returns real time, or the virtual time of a simulation.
 	Clock func() time.Duration
@@ -73,9 +74,6 @@ type Testbed struct {
 	WatchBusy func() func(trial.Observation) *float64
 }
 
-// Undeployed reports whether only manifests have the workload.
-func (b *Testbed) Undeployed() bool { return b.Deployed != nil && !b.Version.Deployed }
-
 // SetLoad gives all later trials the traffic and the scenarios of file.
 func (b *Testbed) SetLoad(file scenarios.File) {
 	set := func(to *scenarios.File, goal *trial.Goal) {
@@ -122,4 +120,16 @@ func HiddenStalls(t scenarios.Traffic) []string {
 		return nil
 	}
 	return []string{t.Command[0] + " measures requests from their actual start, so a stall of the service may hide"}
+}
+
+// Deployed is a workload that runs without Plimsoll. Its Pods may show more than a trial does.
+type Deployed interface {
+	// Replicas returns the number of Pods that the workload had when the run began.
+	Replicas() int
+	// LiveUse returns what the Pods use now, and their OOM kills.
+	LiveUse(context.Context) ([]trial.LiveUse, error)
+	// LivePeaks returns the memory peaks that the kernel has recorded. It runs a command in the Pods.
+	LivePeaks(context.Context) ([]trial.LiveUse, error)
+	// LiveHeaps returns the heaps of the JVMs in one container. It runs a command in the Pods.
+	LiveHeaps(ctx context.Context, container string) ([]live.Heap, error)
 }
