@@ -2,14 +2,17 @@ package loadgen
 
 import (
 	"bytes"
+	"cmp"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
-	"strings"
 	"time"
 
+	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
+	"github.com/plimsoll/plimsoll/internal/process/proc"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -20,31 +23,22 @@ func readProcessCounters() processCounters {
 		u.cpu = time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 		u.peak = scenarios.Bytes(usage.Maxrss) * scenarios.KiB
 	}
-	if groups, err := os.ReadFile("/proc/self/cgroup"); err == nil {
-		u.periods, u.throttled = readThrottling(cpuStatFiles(string(groups)))
+	if groups, err := proc.Read(proc.Self, procfs.Proc.Cgroups); err == nil {
+		u.periods, u.throttled = readThrottling(cpuStatFiles(groups))
 	}
-	u.runDelay = readRunDelay("/proc/self/task")
+	u.runDelay = readRunDelay()
 	return u
 }
 
-// cpuStatFiles lists possible files, from /proc/self/cgroup. Version 1 comes first: if both are mounted, only one has
-// the cpu controller. Without a cgroup namespace the path is the host's, and only the mount's root is visible.
-func cpuStatFiles(groups string) []string {
+// cpuStatFiles returns where the cpu.stat of these cgroups may be. Version 1 comes first: if both are mounted, only one
+// has the cpu controller. Without a cgroup namespace the path is the host's, and only the mount's root is visible.
+func cpuStatFiles(groups []procfs.Cgroup) []string {
 	var files []string
-	for line := range strings.Lines(groups) {
-		parts := strings.SplitN(strings.TrimSpace(line), ":", 3)
-		if len(parts) != 3 {
-			continue
-		}
-		controllers, path := strings.Split(parts[1], ","), parts[2]
-		for _, c := range controllers {
-			if c == "cpu" {
-				root := "/sys/fs/cgroup/cpu"
-				files = append([]string{filepath.Join(root, path, "cpu.stat"), filepath.Join(root, "cpu.stat")}, files...)
-			}
-		}
-		if parts[0] == "0" {
-			files = append(files, filepath.Join("/sys/fs/cgroup", path, "cpu.stat"), "/sys/fs/cgroup/cpu.stat")
+	for _, g := range groups {
+		if slices.Contains(g.Controllers, "cpu") {
+			files = slices.Insert(files, 0, "/sys/fs/cgroup/cpu"+g.Path+"/cpu.stat", "/sys/fs/cgroup/cpu/cpu.stat")
+		} else if g.HierarchyID == 0 {
+			files = append(files, filepath.Join("/sys/fs/cgroup", g.Path, "cpu.stat"), "/sys/fs/cgroup/cpu.stat")
 		}
 	}
 	return files
@@ -76,21 +70,14 @@ func counterIn(text []byte, name string) *int64 {
 
 // readRunDelay sums the nanoseconds that threads spent on a run queue (kernel.org,
 // Documentation/scheduler/sched-stats.rst). Threads that have ended are missing.
-func readRunDelay(tasks string) *time.Duration {
-	files, err := filepath.Glob(filepath.Join(tasks, "*", "schedstat"))
-	if err != nil || len(files) == 0 {
-		return nil
-	}
-	sum := time.Duration(0)
-	for _, file := range files {
-		text, err := os.ReadFile(file)
-		fields := bytes.Fields(text)
-		if err != nil || len(fields) < 2 {
-			continue // the thread has ended
-		}
-		if n, err := strconv.ParseInt(string(fields[1]), 10, 64); err == nil {
-			sum += time.Duration(n)
+func readRunDelay() *time.Duration {
+	var sum *time.Duration
+	threads, _ := procfs.AllThreads(os.Getpid()) // without them, the delay stays unknown
+	for _, thread := range threads {
+		if stat, err := thread.Schedstat(); err == nil { // the thread may have ended
+			sum = cmp.Or(sum, new(time.Duration))
+			*sum += time.Duration(stat.WaitingNanoseconds)
 		}
 	}
-	return &sum
+	return sum
 }

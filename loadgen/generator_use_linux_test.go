@@ -6,18 +6,27 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/prometheus/procfs"
 )
 
 func TestCPUStatFiles(t *testing.T) {
+	v1 := func(path string, controllers ...string) procfs.Cgroup {
+		return procfs.Cgroup{HierarchyID: 2, Controllers: controllers, Path: path}
+	}
 	for _, tt := range []struct {
-		name, groups string
-		want         []string
+		name   string
+		groups []procfs.Cgroup
+		want   []string
 	}{
-		{"version 2", "0::/user.slice/run.scope\n", []string{"/sys/fs/cgroup/user.slice/run.scope/cpu.stat", "/sys/fs/cgroup/cpu.stat"}},
-		{"version 1", "5:memory:/a\n4:cpu,cpuacct:/b\n", []string{"/sys/fs/cgroup/cpu/b/cpu.stat", "/sys/fs/cgroup/cpu/cpu.stat"}},
-		{"both", "0::/\n3:cpuset:/x\n2:cpu:/b\n", []string{
-			"/sys/fs/cgroup/cpu/b/cpu.stat", "/sys/fs/cgroup/cpu/cpu.stat", "/sys/fs/cgroup/cpu.stat", "/sys/fs/cgroup/cpu.stat"}},
-		{"nonsense", "what\n", nil},
+		{"version 2", []procfs.Cgroup{{Path: "/user.slice/run.scope"}},
+			[]string{"/sys/fs/cgroup/user.slice/run.scope/cpu.stat", "/sys/fs/cgroup/cpu.stat"}},
+		{"version 1", []procfs.Cgroup{v1("/a", "memory"), v1("/b", "cpu", "cpuacct")},
+			[]string{"/sys/fs/cgroup/cpu/b/cpu.stat", "/sys/fs/cgroup/cpu/cpu.stat"}},
+		{"both", []procfs.Cgroup{{Path: "/"}, v1("/x", "cpuset"), v1("/b", "cpu")}, []string{
+			"/sys/fs/cgroup/cpu/b/cpu.stat", "/sys/fs/cgroup/cpu/cpu.stat",
+			"/sys/fs/cgroup/cpu.stat", "/sys/fs/cgroup/cpu.stat"}},
+		{"none", nil, nil},
 	} {
 		if got := cpuStatFiles(tt.groups); !slices.Equal(got, tt.want) {
 			t.Errorf("%s: %q, want %q", tt.name, got, tt.want)

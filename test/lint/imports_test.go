@@ -62,7 +62,7 @@ var mayImport = map[string][]string{
 	"store/runlog":          {"store/oldkeys", "input", "input/packed", "scenarios", "trial"},
 	"observer":              {"scenarios", "trial"},
 	"observer/kube":         {"scenarios", "trial", "kubernetes", "remoteload/clock"},
-	"loadgen":               {"display/redact", "display/printable", "display/units", "input", "input/packed", "scenarios", "loadgen/external", "queue"},
+	"loadgen":               {"process/proc", "display/redact", "display/printable", "display/units", "input", "input/packed", "scenarios", "loadgen/external", "queue"},
 	"queue":                 {"scenarios", "queue/brokers"},
 	"queue/brokers":         {},
 	"loadgen/remote":        {"remoteload", "input/packed", "remoteload/clock", "loadgen/wire"},

@@ -4,8 +4,9 @@ import (
 	"bytes"
 	"os"
 	"runtime"
-	"strconv"
 	"strings"
+
+	"github.com/prometheus/procfs"
 
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -14,16 +15,15 @@ import (
 // ThisMachine leaves empty what it can't read.
 func ThisMachine() trial.Machine {
 	m := trial.Machine{OS: runtime.GOOS, Arch: runtime.GOARCH, Cores: runtime.NumCPU()}
-	if b, err := os.ReadFile("/proc/sys/kernel/osrelease"); err == nil {
-		m.Kernel = strings.TrimSpace(string(b))
+	if mount, err := procfs.NewDefaultFS(); err == nil {
+		release, _ := mount.SysctlStrings("kernel.osrelease")
+		m.Kernel = strings.Join(release, " ")
+		if memory, err := mount.Meminfo(); err == nil && memory.MemTotalBytes != nil {
+			m.Memory = scenarios.Bytes(*memory.MemTotalBytes)
+		}
 	}
 	if text, err := os.ReadFile("/proc/cpuinfo"); err == nil {
 		m.CPU = cpuModel(text)
-	}
-	if text, err := os.ReadFile("/proc/meminfo"); err == nil {
-		if kib, err := strconv.ParseInt(strings.TrimSuffix(procField(text, "MemTotal"), " kB"), 10, 64); err == nil {
-			m.Memory = scenarios.Bytes(kib) * scenarios.KiB
-		}
 	}
 	switch {
 	case exists("/sys/fs/cgroup/cgroup.controllers"):
@@ -34,7 +34,8 @@ func ThisMachine() trial.Machine {
 	return m
 }
 
-// cpuModel is the name of the first processor; arm64 has only numbers (arch/arm64/kernel/cpuinfo.c, c_show).
+// cpuModel is the name of the first processor; arm64 has only numbers (arch/arm64/kernel/cpuinfo.c, c_show),
+// which procfs does not read.
 func cpuModel(text []byte) string {
 	if name := procField(text, "model name"); name != "" {
 		return name
