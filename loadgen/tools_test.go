@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/support/scenariofile"
 	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
@@ -42,7 +42,7 @@ func TestRealTools(t *testing.T) {
 			if err != nil {
 				t.Skipf("%v; make loadtest-tools installs it, as make e2e does", err)
 			}
-			file, err := scenarios.ReadFile("../examples/loadtests/" + tool + ".yaml")
+			file, err := scenariofile.Read("../examples/loadtests/" + tool + ".yaml")
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -1,7 +1,6 @@
 package reports
 
 import (
-	_ "embed"
 	"encoding/json"
 	"io"
 	"time"
@@ -16,11 +15,6 @@ import (
 
 // SchemaVersion is the version of report.json. Within a version, keys are only added.
 const SchemaVersion = 2
-
-// Schema is the JSON Schema of report.json. A test generates it from the types.
-//
-//go:embed schema.json
-var Schema string
 
 // storedRun is report.json. Names carry their units; null is "not known", never zero.
 type storedRun struct {

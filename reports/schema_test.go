@@ -3,7 +3,6 @@ package reports
 import (
 	"bytes"
 	"encoding/json"
-	"os"
 	"reflect"
 	"strings"
 	"testing"
@@ -98,17 +97,7 @@ func fields(t reflect.Type) func(func(reflect.StructField) bool) {
 	}
 }
 
-func TestSchemaIsCurrent(t *testing.T) {
-	got := generated(t)
-	if *golden.Update {
-		if err := os.WriteFile("schema.json", got, 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if !bytes.Equal(got, []byte(Schema)) && !*golden.Update {
-		t.Error("schema.json is not what the types say; run go test ./reports -update and read the diff")
-	}
-}
+func TestSchemaIsCurrent(t *testing.T) { golden.Check(t, "schema.json", generated(t)) }
 
 func TestJSONFollowsTheSchema(t *testing.T) {
 	compiler := validate.NewCompiler()

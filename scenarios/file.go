@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -107,19 +106,6 @@ func Read(name string, src []byte, env Environment) (File, error) {
 		return File{}, r.problems.sorted(name)
 	}
 	return d.File, nil
-}
-
-// ReadFile reads the scenario file at path, with the environment of this process. The error is of type Errors if the
-// file is readable but wrong.
-func ReadFile(path string) (File, error) {
-	src, err := input.ReadBytes(path, nil, maxSize)
-	if errors.As(err, &input.TooLargeError{}) {
-		return File{}, Errors{{File: path, Text: input.TooLargeError{Limit: maxSize}.Error()}}
-	}
-	if err != nil {
-		return File{}, fmt.Errorf("read scenario file: %w", err)
-	}
-	return Read(path, src, Environment{Dir: filepath.Dir(path), LookupEnv: os.LookupEnv})
 }
 
 // Environment is what a scenario file may refer to outside itself.

@@ -159,7 +159,11 @@ scenarios: [{name: s, kind: soak, rate: 90/m, for: 1m}, {name: r, kind: steps, f
 }
 
 func TestExampleSpansTheBoundsOfTheDemo(t *testing.T) {
-	f, err := ReadFile("../scenarios.yaml")
+	text, err := os.ReadFile("../scenarios.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	f, err := Read("scenarios.yaml", text, Environment{LookupEnv: os.LookupEnv})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -174,20 +178,6 @@ func TestExampleSpansTheBoundsOfTheDemo(t *testing.T) {
 		if judged := s.Duration() - s.Warmup; judged < 10*time.Second {
 			t.Errorf("%s is judged for %s; 100 periods of the CPU quota are 10s", s.Name, judged)
 		}
-	}
-}
-
-func TestReadFileErrors(t *testing.T) {
-	dir := t.TempDir()
-	if _, err := ReadFile(filepath.Join(dir, "none.yaml")); err == nil || !strings.Contains(err.Error(), "read scenario file") {
-		t.Errorf("a file that is not there: %v", err)
-	}
-	large := filepath.Join(dir, "large.yaml")
-	if err := os.WriteFile(large, []byte("# "+strings.Repeat("x", maxSize)), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := ReadFile(large); err == nil || !strings.Contains(err.Error(), "larger than the limit of 1 MiB") {
-		t.Errorf("a file over 1 MiB: %v", err)
 	}
 }
 

@@ -14,13 +14,15 @@ import (
 	"github.com/plimsoll/plimsoll/test/support/golden"
 )
 
-func TestSchemaIsUpToDate(t *testing.T)    { golden.Check(t, "schema.json", Schema()) }
-func TestReferenceIsUpToDate(t *testing.T) { golden.Check(t, "../docs/scenario-file.md", Reference()) }
+func TestSchemaIsUpToDate(t *testing.T) { golden.Check(t, "schema.json", schemaFile()) }
+func TestReferenceIsUpToDate(t *testing.T) {
+	golden.Check(t, "../docs/scenario-file.md", referencePage())
+}
 
 // compiledSchema is the schema in the repository, as an editor would use it.
 func compiledSchema(t testing.TB) *jsonschema.Schema {
 	t.Helper()
-	document, err := jsonschema.UnmarshalJSON(bytes.NewReader(Schema()))
+	document, err := jsonschema.UnmarshalJSON(bytes.NewReader(schemaFile()))
 	if err != nil {
 		t.Fatal(err)
 	}

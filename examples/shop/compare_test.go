@@ -23,6 +23,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/support/scenariofile"
 	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
@@ -54,7 +55,7 @@ func TestSameLoad(t *testing.T) {
 				if _, err := exec.LookPath(program); err != nil {
 					t.Skip(err)
 				}
-				file, err := scenarios.ReadFile("../loadtests/" + program + ".yaml")
+				file, err := scenariofile.Read("../loadtests/" + program + ".yaml")
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -88,7 +89,7 @@ func ms(q loadgen.Quantile) float64 { return float64(q.Time) / 1e6 }
 func TestConnectionsReachAllWorkers(t *testing.T) {
 	tier.Proof(t, "make loadtest-compare")
 	const clients = 200 // a hit a second each
-	file, err := scenarios.ReadFile("scenarios.yaml")
+	file, err := scenariofile.Read("scenarios.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}

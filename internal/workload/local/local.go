@@ -14,8 +14,6 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload"
-	"github.com/plimsoll/plimsoll/observer"
-	"github.com/plimsoll/plimsoll/observer/cgroup"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -219,9 +217,6 @@ func (l *Local) Instances() []workload.Instance {
 	}
 	return all
 }
-
-// Read returns the counters of an instance.
-func Read(t observer.Target) (observer.Sample, error) { return cgroup.Read(t.Cgroup) }
 
 // Doubts are only that a service is not where its limits are: nobody else changes a local workload, and its kernel counts every kill.
 func (l *Local) Doubts() []trial.Doubt {

@@ -11,6 +11,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/observer"
+	"github.com/plimsoll/plimsoll/observer/cgroup"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -39,7 +40,8 @@ func startWith(t *testing.T, role string) (o trial.Observation, v trial.Verdict,
 	r := runner.Runner{
 		Workload: l, File: file, Goal: trial.NewGoal(file), Load: loadgen.Run,
 		Watch: func(targets func() []observer.Target) runner.Watching {
-			return observer.Start(targets(), Read)
+			read := func(t observer.Target) (observer.Sample, error) { return cgroup.Read(t.Cgroup) }
+			return observer.Start(targets(), read)
 		},
 	}
 	step := trial.Step{Purpose: trial.Probe, Settings: limits(500, limit), Scenario: "short", Fresh: true}

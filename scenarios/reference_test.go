@@ -11,42 +11,8 @@ import (
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
 
-type schema map[string]any
-
-func objectSchema(fields []field) schema {
-	properties, required := schema{}, []string{}
-	for _, f := range fields {
-		property := f.value.schema()
-		property["description"] = f.doc
-		if f.value.preset != nil && f.value.preset() != "" {
-			property["description"] = f.doc + " Default: " + f.value.preset() + "."
-		}
-		properties[f.key] = property
-		if f.required {
-			required = append(required, f.key)
-		}
-	}
-	s := schema{"type": "object", "additionalProperties": false, "properties": properties}
-	if len(required) > 0 {
-		s["required"] = required
-	}
-	return s
-}
-
-func variantSchema(v variant) schema {
-	s := objectSchema(v.fields)
-	s["description"] = v.doc
-	s["properties"].(schema)["kind"] = schema{"const": v.kind, "description": v.doc}
-	return s
-}
-
-func sourceSchema(use sourceUse) schema {
-	var d sourceDraft
-	return schema{"anyOf": []schema{anyText().schema, objectSchema(sourceFields(&d, use))}}
-}
-
-// Schema is a JSON Schema (draft-07) for editors. Only Read checks values against each other, and data files.
-func Schema() []byte {
+// schemaFile returns a JSON Schema (draft-07) for editors. Only Read checks values against each other, and data files.
+func schemaFile() []byte {
 	s := objectSchema(fileFields(newDraft()))
 	s["$schema"] = "http://json-schema.org/draft-07/schema#"
 	s["title"] = "Plimsoll scenario file"
@@ -61,8 +27,8 @@ func Schema() []byte {
 	return out.Bytes()
 }
 
-// Reference writes docs/scenario-file.md: go test ./scenarios -run Reference -update.
-func Reference() []byte {
+// referencePage returns docs/scenario-file.md. To write the page, run go test ./scenarios -run Reference -update.
+func referencePage() []byte {
 	var b strings.Builder
 	b.WriteString(referenceHead)
 	for _, m := range metric.All {
