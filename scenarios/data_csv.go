@@ -68,11 +68,11 @@ func (d *dataReader) parseCSV(text []byte) {
 	firstLine, lastLine := 0, 0
 	for !d.full() {
 		row, err := in.Read()
-		var broken *csv.ParseError
-		if errors.As(err, &broken) {
+		broken, isBroken := errors.AsType[*csv.ParseError](err)
+		if isBroken {
 			d.problem(h.Line-1+broken.Line, `not CSV: %s; put a value that holds a " in quotes, and write that " twice`, broken.Err)
 		}
-		if errors.Is(err, io.EOF) || broken != nil {
+		if errors.Is(err, io.EOF) || isBroken {
 			break
 		}
 		line, _ := in.FieldPos(0)

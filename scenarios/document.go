@@ -55,8 +55,8 @@ func parseDocument(file string, src []byte) (*yaml.Node, Errors) {
 
 func syntaxProblem(file string, src []byte, err error) Problem {
 	p := Problem{File: file, Line: 1, Column: 1, Text: "not YAML: " + err.Error()}
-	var load *yaml.LoadError
-	if !errors.As(err, &load) {
+	load, is := errors.AsType[*yaml.LoadError](err)
+	if !is {
 		return p
 	}
 	p.Text = "not YAML: " + load.Message

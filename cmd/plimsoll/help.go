@@ -164,7 +164,7 @@ func unknownCommand(c *cobra.Command, given string) error {
 
 func flagError(c *cobra.Command, err error) error {
 	hint := ""
-	if unknown := (*pflag.NotExistError)(nil); errors.As(err, &unknown) && unknown.GetSpecifiedShortnames() == "" {
+	if unknown, is := errors.AsType[*pflag.NotExistError](err); is && unknown.GetSpecifiedShortnames() == "" {
 		var names []string
 		c.Flags().VisitAll(func(f *pflag.Flag) {
 			if !f.Hidden {

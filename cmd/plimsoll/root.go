@@ -38,7 +38,7 @@ func run(ctx context.Context, args []string, s streams, lookupEnv func(string) (
 	root.SetErr(s.Err)
 	err := root.ExecuteContext(kubernetes.WithNotice(ctx, a.notice))
 	if text := textOf(err); text != "" {
-		if mistakes := (scenarios.Errors)(nil); !errors.As(err, &mistakes) { // these begin with file and line, for editors
+		if _, is := errors.AsType[scenarios.Errors](err); !is { // these begin with file and line, for editors
 			text = "plimsoll: " + text
 		}
 		printLines(s.Err, text)

@@ -177,7 +177,8 @@ func (r Project) resolved(ctx context.Context) (Project, error) {
 	if _, err := r.call(ctx, http.MethodGet, strings.TrimSuffix(r.pulls, "/merge_requests"), nil, &project); err != nil {
 		return r, fmt.Errorf("read the project: %w", err)
 	}
-	r.pulls = fmt.Sprintf("%s/projects/%d/merge_requests", r.pulls[:strings.LastIndex(r.pulls, "/projects/")], project.ID)
+	server, _, _ := strings.CutLast(r.pulls, "/projects/")
+	r.pulls = fmt.Sprintf("%s/projects/%d/merge_requests", server, project.ID)
 	return r, nil
 }
 

@@ -29,8 +29,6 @@ func processIdentity(pid int) (identity string, ok bool) {
 
 // machine is what processes of one machine and PID namespace share.
 func machine(identity string) string {
-	if i := strings.LastIndexByte(identity, ' '); i >= 0 {
-		return identity[:i]
-	}
-	return ""
+	bootAndNamespace, _, _ := strings.CutLast(identity, " ")
+	return bootAndNamespace
 }

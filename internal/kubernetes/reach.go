@@ -61,11 +61,11 @@ func answers(ctx context.Context, config *rest.Config, within time.Duration) err
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
-	if failed := (*url.Error)(nil); errors.As(err, &failed) {
+	if failed, is := errors.AsType[*url.Error](err); is {
 		err = failed.Err // the address is said already
 	}
 	// The server answered: it wants a certificate that the plugin has yet to get.
-	if refused := (*net.OpError)(nil); errors.As(err, &refused) && refused.Op == "remote error" {
+	if refused, is := errors.AsType[*net.OpError](err); is && refused.Op == "remote error" {
 		return nil
 	}
 	return err

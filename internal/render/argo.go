@@ -97,8 +97,8 @@ func argoAdditions(options any, folder string) map[string]any {
 
 func splitImage(image string) (name, tag, digest string) {
 	name, digest, _ = strings.Cut(image, "@")
-	if at := strings.LastIndexByte(name, ':'); at > strings.LastIndexByte(name, '/') {
-		return name[:at], name[at+1:], digest
+	if repository, tag, found := strings.CutLast(name, ":"); found && !strings.Contains(tag, "/") {
+		return repository, tag, digest
 	}
 	return name, "", digest
 }

@@ -301,8 +301,8 @@ func (s *Search) renderFirst(r *Root) ([]Object, error) {
 		}
 		// Most charts leave out their own name if the name of the release has it.
 		names = append(names, s.want.Name, filepath.Base(r.Chart.Folder))
-		if at := strings.LastIndexByte(s.want.Name, '-'); at > 0 {
-			names = append(names, s.want.Name[:at])
+		if prefix, _, found := strings.CutLast(s.want.Name, "-"); found && prefix != "" {
+			names = append(names, prefix)
 		}
 	}
 	for _, r.Chart.name = range names {

@@ -84,7 +84,7 @@ func curlCalls(arguments []string) ([]call, error) {
 	}
 	var c curl
 	err := options.ParseAll(arguments, func(f *pflag.Flag, value string) error { return c.take(f.Name, value) })
-	if other := new(pflag.NotExistError); errors.As(err, &other) {
+	if other, is := errors.AsType[*pflag.NotExistError](err); is {
 		return nil, fmt.Errorf("the option %s of curl is not read; leave it out", printable(other.GetSpecifiedName()))
 	} else if err != nil {
 		return nil, err

@@ -279,8 +279,8 @@ func (l *log) fill(m *mention, e entry) error {
 	method, target := e[partMethod], e[partPath]
 	if e[partRequest] != "" {
 		method, target, _ = strings.Cut(e[partRequest], " ")
-		if i := strings.LastIndex(target, " HTTP/"); i >= 0 {
-			target = target[:i]
+		if before, _, found := strings.CutLast(target, " HTTP/"); found {
+			target = before
 		} else { // Hypercorn writes only the version's number
 			target, _, _ = strings.Cut(target, " ")
 		}

@@ -26,7 +26,7 @@ type command struct {
 // readShell returns the commands of a script. It runs nothing, and reads no variable of the environment.
 func readShell(script string) ([]command, error) {
 	file, err := syntax.NewParser().Parse(shallow{strings.NewReader(asPOSIX(script))}, "")
-	if broken := (syntax.ParseError{}); errors.As(err, &broken) {
+	if broken, is := errors.AsType[syntax.ParseError](err); is {
 		return nil, fmt.Errorf("line %d is not a whole shell command: %s", broken.Pos.Line(), printable(broken.Text))
 	} else if err != nil {
 		return nil, err

@@ -117,8 +117,8 @@ func withoutPassword(address string) string {
 	if !ok {
 		scheme, rest = "", address
 	}
-	if at := strings.LastIndex(rest, "@"); at >= 0 {
-		rest = "xxxxx@" + rest[at+1:]
+	if _, host, found := strings.CutLast(rest, "@"); found {
+		rest = "xxxxx@" + host
 	}
 	return strings.TrimPrefix(scheme+"://"+rest, "://")
 }

@@ -72,8 +72,8 @@ func successorOfJob(image string, successors map[string]string) string {
 // WithoutTag returns the name of an image without its tag and its digest.
 func WithoutTag(image string) string {
 	name, _, _ := strings.Cut(image, "@")
-	if colon := strings.LastIndexByte(name, ':'); colon > strings.LastIndexByte(name, '/') {
-		return name[:colon]
+	if repository, tag, found := strings.CutLast(name, ":"); found && !strings.Contains(tag, "/") {
+		return repository
 	}
 	return name
 }
