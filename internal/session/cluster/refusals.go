@@ -66,10 +66,10 @@ func risksOf(plan kube.Plan, served bool) (all []risk) {
 	return all
 }
 
-// allows takes allowConsumer for a scheduler too, which earlier versions asked for.
+// allows reports whether the user has accepted the risk with --allow.
 func (c Config) allows(r risk) bool {
 	isShared := r.word == AllowMigration && slices.Contains(c.Allow, AllowShared)
-	return slices.Contains(c.Allow, r.word) || isShared || (r.word == allowScheduler && c.AllowsConsumer())
+	return slices.Contains(c.Allow, r.word) || isShared
 }
 
 // uncopyable says why a workload with such Pods may not be copied; nil if it may. It warns of what the user has allowed.

@@ -41,7 +41,7 @@ func TestRefusal(t *testing.T) {
 		{"it has a test queue", Request{Unattended: true}, does(consumer, true), ""},
 		{"a worker with beat", Request{}, does(scheduler, true), "--allow scheduler"},
 		{"beat is allowed", allowed(allowScheduler), does(scheduler, true), ""},
-		{"as earlier versions allowed it", allowed(allowConsumer), does(scheduler, true), ""},
+		{"the word for a consumer is not enough", allowed(allowConsumer), does(scheduler, true), "--allow scheduler"},
 		{"that allows no consumer", allowed(allowScheduler), does(scheduler, false), "--allow consumer"},
 		{"it has peers", Request{Unattended: true}, does(peers, false), "--allow stateful"},
 		{"a person is asked about them", Request{}, does(peers, false), ""},
