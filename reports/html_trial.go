@@ -55,7 +55,7 @@ func newTrialView(r Run, t trial.Trial) (trialView, error) {
 	v := trialView{
 		Link: linkTo(t), What: what(r.Goal, t.Step), Judgement: judgement(t.Verdict.Judgement), Why: t.Verdict.Why,
 		Decision: t.Step.Reason, Facts: trialFacts(t),
-		Notes: append(append([]string{}, t.Step.Warnings...), o.Notes...), Settings: settingsViews(t.Step),
+		Notes: slices.Clone(o.Notes), Settings: settingsViews(t.Step),
 		Margins: marginViews(t.Verdict), Figures: trialFigures(r, t), Uses: uses(o), Kills: killViews(t),
 	}
 	for _, d := range o.Invalid {

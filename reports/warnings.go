@@ -31,10 +31,10 @@ func warnings(r Run) []string {
 	return all
 }
 
-// actionable are the warnings of the start, the last step and its result. Each says what to do.
+// actionable are the warnings of the start and of the result. Each says what to do.
 func actionable(r Run) []string {
 	if result, ended := r.ended(); ended {
-		return slices.Concat(acceptedRate(r), r.Warnings, r.Result.Warnings, result.Warnings)
+		return slices.Concat(acceptedRate(r), r.Warnings, result.Warnings)
 	}
 	return slices.Concat(acceptedRate(r), r.Warnings)
 }

@@ -99,9 +99,8 @@ type Step struct {
 	Parts  []Step `json:"parts,omitempty"`
 	Beside bool   `json:"beside,omitempty"`
 	// Reason is one sentence.
-	Reason   string   `json:"reason"`
-	Warnings []string `json:"warnings,omitempty"`
-	// Result ends the search; then only Reason and Warnings are set besides.
+	Reason string `json:"reason"`
+	// Result ends the search; then only Reason is set besides.
 	Result *Result `json:"result,omitempty"`
 }
 

@@ -33,7 +33,7 @@ func warningsOf(report reports.Run) (all []string) {
 		}
 	}
 	if step := report.Result; step != nil && step.Result != nil {
-		all = slices.Concat(all, step.Warnings, step.Result.Warnings)
+		all = append(all, step.Result.Warnings...)
 	}
 	return append(all, report.Warnings...)
 }
