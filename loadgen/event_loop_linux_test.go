@@ -109,7 +109,9 @@ func TestLoopGrowsWithTheSchedule(t *testing.T) {
 		}
 	})
 	plan := planFor(url, 100, time.Second)
-	time.AfterFunc(500*time.Millisecond, func() { close(release) })
+	plan.OnStart = func(began time.Time) {
+		time.AfterFunc(time.Until(began.Add(500*time.Millisecond)), func() { close(release) })
+	}
 	result, err := Run(t.Context(), plan)
 	if err != nil {
 		t.Fatal(err)

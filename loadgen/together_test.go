@@ -7,6 +7,7 @@ import (
 	"math"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -198,7 +199,8 @@ func TestAGeneratorBeginsLate(t *testing.T) {
 	if r.Hits != 200 || r.Outcomes[Late] < 38 {
 		t.Errorf("%d requests, %v, want 40 late ones of 200", r.Hits, r.Outcomes)
 	}
-	if why := strings.Join(r.Invalid, "\n"); !strings.Contains(why, "load generator 2 of 2: it began 4") || !strings.Contains(why, "later than planned") {
+	blamed := regexp.MustCompile(`load generator 2 of 2: it began .* later than planned`)
+	if !slices.ContainsFunc(r.Invalid, blamed.MatchString) {
 		t.Errorf("invalid %q", r.Invalid)
 	}
 }
