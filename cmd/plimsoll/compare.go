@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/reports"
@@ -79,7 +80,7 @@ func (a *app) compare(before, after, format string, otherMachine bool) error {
 		return err
 	}
 	for _, note := range all.Notes {
-		fmt.Fprintf(a.Err, "note: %s\n", reports.Clean(note))
+		fmt.Fprintf(a.Err, "note: %s\n", printable.Line(note))
 	}
 	switch {
 	case slices.ContainsFunc(all.Differences, func(d baseline.Difference) bool { return d.Worse }):

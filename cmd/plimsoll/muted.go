@@ -5,8 +5,8 @@ import (
 	"io"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/display/redact"
-	"github.com/plimsoll/plimsoll/reports"
 )
 
 // printLines prints text that others may have written, e.g. an API server: it shows control characters instead of
@@ -14,7 +14,7 @@ import (
 func printLines(w io.Writer, text string) {
 	for line := range strings.Lines(redact.New(nil).Text(text)) {
 		line = strings.ReplaceAll(strings.TrimRight(line, "\r\n"), "\t", "    ")
-		fmt.Fprintln(w, reports.Clean(line))
+		fmt.Fprintln(w, printable.Line(line))
 	}
 }
 

@@ -9,9 +9,9 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
-	"github.com/plimsoll/plimsoll/reports"
 )
 
 // writePreflight cleans the cluster's texts before they reach a terminal.
@@ -19,7 +19,7 @@ func writePreflight(out io.Writer, r preflight.Report) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	row := func(cells ...string) {
 		for i := range cells {
-			cells[i] = reports.Clean(cells[i])
+			cells[i] = printable.Line(cells[i])
 		}
 		fmt.Fprintln(w, strings.Join(cells, "\t"))
 	}

@@ -8,6 +8,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/plimsoll/plimsoll/internal/display/livepage"
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/display/screen"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/session/event"
@@ -65,7 +66,7 @@ func (v *view) listen(e event.Event) error {
 
 // begin also shows the trials that a resumed search has already.
 func (v *view) begin(e event.Began) {
-	r, name := e.Report, reports.Clean(e.Report.File.Workload.Name)
+	r, name := e.Report, printable.Line(e.Report.File.Workload.Name)
 	v.goal, v.ended = r.Goal, 0
 	if address := v.servers.URL(); address != "" {
 		v.app.notice("live report: " + address)
@@ -140,14 +141,14 @@ func (v *view) progress(p runner.Progress) {
 		v.send(screen.Progress{At: now, Progress: p})
 		return
 	}
-	name := reports.Clean(p.Step.Scenario)
+	name := printable.Line(p.Step.Scenario)
 	if p.Step.Rate > 0 {
 		name = reports.StepText(v.goal, p.Step)
 	}
 	line := fmt.Sprintf("%3d  %s  %s", v.ended+1, name, now.Sub(v.began).Truncate(time.Second))
 	switch {
 	case p.Step.Purpose == "": // a load alone
-		line = fmt.Sprintf("%s  %s of %s  %s", reports.Clean(p.Step.Scenario), p.Second.At.Truncate(time.Second), p.Planned, reports.LoadLine(*p.Second))
+		line = fmt.Sprintf("%s  %s of %s  %s", printable.Line(p.Step.Scenario), p.Second.At.Truncate(time.Second), p.Planned, reports.LoadLine(*p.Second))
 	case p.Second == nil:
 		line += "  " + string(p.Phase)
 	default:
@@ -165,7 +166,7 @@ func (v *view) tellGoingOn(p runner.Progress) {
 	case v.toldAt == 0 || p.Second.At >= v.toldAt+5*time.Minute:
 		v.toldAt = p.Second.At
 		v.keep(v.style(reports.Faint, fmt.Sprintf("     trial %d goes on until usage settles, for at most %s more. So far,\n     %s", v.ended+1,
-			units.Time((p.Planned-p.Second.At).Round(time.Second)), reports.Clean(p.GoesOn))))
+			units.Time((p.Planned-p.Second.At).Round(time.Second)), printable.Line(p.GoesOn))))
 	}
 }
 

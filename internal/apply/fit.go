@@ -10,6 +10,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/display/document"
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
@@ -208,7 +209,7 @@ func (f *Fit) Refusal() (words string, why error) {
 	needed, reasons := slices.Clone(f.allowed), []string(nil)
 	for _, m := range f.mismatches {
 		if !slices.Contains(f.allowed, m.word) {
-			needed, reasons = append(needed, m.word), append(reasons, reports.Clean(m.why))
+			needed, reasons = append(needed, m.word), append(reasons, printable.Line(m.why))
 		}
 	}
 	if len(reasons) == 0 {
@@ -236,9 +237,9 @@ func (f *Fit) Text() (text string) {
 	}
 	for _, m := range f.mismatches {
 		if slices.Contains(f.allowed, m.word) {
-			text += "\nallowed: " + reports.Clean(m.why)
+			text += "\nallowed: " + printable.Line(m.why)
 		} else {
-			text += "\ndoes not fit: " + reports.Clean(m.why)
+			text += "\ndoes not fit: " + printable.Line(m.why)
 		}
 	}
 	return text

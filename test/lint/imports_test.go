@@ -20,7 +20,7 @@ var mayImport = map[string][]string{
 	"input/packed":      {},
 	"input":             {},
 	"remoteload/clock":  {},
-	"display/printable": {},
+	"display/printable": {}, // all may import it
 	"remoteload":        {"remoteload/clock", "loadgen", "loadgen/wire"},
 	"kubernetes/image":  {"executable"},
 	"owners":            {"scenarios", "trial"},
@@ -243,7 +243,8 @@ func TestImports(t *testing.T) {
 		ours, others := f.imports()
 		for _, name := range ours {
 			_, isPure := nearestRow(pure, f.dir)
-			if !slices.Contains(allowed, name) && !inside(f.dir, name) && name != "lists" && (name != "sleep" || isPure) {
+			forAll := name == "lists" || name == "display/printable"
+			if !slices.Contains(allowed, name) && !inside(f.dir, name) && !forAll && (name != "sleep" || isPure) {
 				t.Errorf("%s imports %s: %s may import %v", f.path, name, f.dir, allowed)
 			}
 		}

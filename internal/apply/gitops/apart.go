@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/yamledit"
-	"github.com/plimsoll/plimsoll/reports"
 )
 
 const apartMessage = `Make room for new requests and limits
@@ -119,7 +119,7 @@ func (w weave) withComments(versions []version) (commented weave, needed bool) {
 	for i, l := range w {
 		if heads[i] {
 			lineBreak := l.text[len(strings.TrimRight(l.text, "\r\n")):]
-			comment := "# " + reports.Clean(versions[l.comes-1].workload)
+			comment := "# " + printable.Line(versions[l.comes-1].workload)
 			commented = append(commented, line{text: l.margin() + comment + lineBreak})
 		}
 		commented = append(commented, l)

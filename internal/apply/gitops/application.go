@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
@@ -52,7 +53,7 @@ func (c change) title() string {
 	if len(c.results) > 1 {
 		what = c.String()
 	}
-	return reports.Clean(fmt.Sprintf("Set the requests and limits of %s in %s", what, cmp.Or(first.Namespace, "default")))
+	return printable.Line(fmt.Sprintf("Set the requests and limits of %s in %s", what, cmp.Or(first.Namespace, "default")))
 }
 
 // message is that of its commit.
@@ -74,7 +75,7 @@ func reasonsOf(p trial.Proposal) (all []string) {
 			all = append(all, fmt.Sprintf("- %s %s %s: %s", v.Container, v.Resource.Name(), v.Setting, v.Why))
 		}
 	}
-	return lists.Map(all, reports.Clean)
+	return lists.Map(all, printable.Line)
 }
 
 // records are known once it is planned.

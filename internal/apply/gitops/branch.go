@@ -13,6 +13,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/apply"
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/ci"
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/render"
@@ -55,7 +56,7 @@ func (p *proposer) newBranch(ctx context.Context) (b *branch, err error) {
 // place tells the branches of two environments apart, as far as --to does.
 func (b *branch) place() string {
 	folder, _ := filepath.Rel(b.Root, b.Path) // Root lies above Path
-	return reports.Clean(severalPlaces + " in " + filepath.ToSlash(folder) + " on " + b.Base)
+	return printable.Line(severalPlaces + " in " + filepath.ToSlash(folder) + " on " + b.Base)
 }
 
 // add takes the change of one workload, or of one application.
@@ -147,7 +148,7 @@ func (b *branch) finish(ctx context.Context) error {
 		return nil
 	case !recordsTests && b.isUpToDate(ctx):
 		b.Say(fmt.Sprintf("The pull request stays as it is: it has these values to within %g%%.", b.Noise))
-		_, err := fmt.Fprintln(b.Out, reports.Clean(b.earlier.open.Page))
+		_, err := fmt.Fprintln(b.Out, printable.Line(b.earlier.open.Page))
 		return err
 	case !b.PullRequest:
 		if err := b.repository.makeBranch(ctx, b.move()); err != nil {

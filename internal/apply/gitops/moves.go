@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 )
 
 // followMoves returns a function that picks the records of a planned workload. A record names the place of its
@@ -15,7 +15,7 @@ func (c Config) followMoves(ctx context.Context, r result) func(memory) memory {
 	readPlaces := sync.OnceValues(func() (places []string, err error) {
 		found, err := c.planner.Places(ctx, r.want)
 		for place := range found {
-			places = append(places, reports.Clean(place))
+			places = append(places, printable.Line(place))
 		}
 		return places, err
 	})

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/lists"
-	"github.com/plimsoll/plimsoll/reports"
 )
 
 // closeOutdated closes our open pull request if this run, which has no commit to replace it with, knows that one of
@@ -15,7 +15,7 @@ func (b *branch) closeOutdated(ctx context.Context) error {
 	if open == nil || b.DryRun || open.Title == recordTitle {
 		return nil
 	}
-	page := reports.Clean(open.Page)
+	page := printable.Line(open.Page)
 	isOutdated := slices.ContainsFunc(b.earlier.proposed, func(r record) bool { return b.isOutdated(ctx, r) })
 	if len(b.earlier.proposed) == 0 { // all were reverted, or an older release has recorded none
 		isOutdated = len(b.Judged) > 0
@@ -25,7 +25,7 @@ func (b *branch) closeOutdated(ctx context.Context) error {
 		return nil
 	}
 	if _, err := b.repository.mayMove(ctx, b.move(), nil); err != nil {
-		b.Say(page + " is outdated, and stays open: " + reports.Clean(err.Error()))
+		b.Say(page + " is outdated, and stays open: " + printable.Line(err.Error()))
 		return nil
 	}
 	if err := b.host.Close(ctx, *open, open.Title+outdatedMark); err != nil {

@@ -10,11 +10,11 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/apply"
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/render"
-	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -128,7 +128,7 @@ func paths(e sources.Edit) []string {
 
 func changes(e sources.Edit) (all []string) {
 	for _, v := range e.Values {
-		all = append(all, reports.Clean(fmt.Sprintf("%s: %s → %s", v.Name, cmp.Or(v.From, "none"), cmp.Or(v.To, "none"))))
+		all = append(all, printable.Line(fmt.Sprintf("%s: %s → %s", v.Name, cmp.Or(v.From, "none"), cmp.Or(v.To, "none"))))
 	}
 	return all
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/ci"
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
@@ -144,7 +145,7 @@ func (p *proposer) propose(ctx context.Context, r change) error {
 	if request.Body, err = description(r, e); err != nil {
 		return err
 	}
-	place := reports.Clean(e.Place + " on " + p.Base)
+	place := printable.Line(e.Place + " on " + p.Base)
 	tree, err := p.repository.tree(ctx, p.commit, e.Files)
 	if err != nil {
 		return err
@@ -170,7 +171,7 @@ func (p *proposer) open(ctx context.Context, request ci.PullRequest) error {
 		verb = "Updated"
 	}
 	p.Say(fmt.Sprintf("%s the pull request from %s into %s:", verb, request.Branch, p.Base))
-	_, err = fmt.Fprintln(p.Out, reports.Clean(page))
+	_, err = fmt.Fprintln(p.Out, printable.Line(page))
 	return err
 }
 
@@ -205,5 +206,5 @@ func description(r change, e sources.Edit) (string, error) {
 
 // code keeps a text from being read as Markdown.
 func code(text string) string {
-	return "`" + strings.NewReplacer("`", "'", "|", `\|`).Replace(reports.Clean(cmp.Or(text, "none"))) + "`"
+	return "`" + strings.NewReplacer("`", "'", "|", `\|`).Replace(printable.Line(cmp.Or(text, "none"))) + "`"
 }

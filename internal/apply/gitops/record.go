@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
-	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -99,7 +99,7 @@ func (r record) raisesMemory() bool { return r.Resource == trial.Memory && r.rai
 
 // recordsOf are the values that change in a place, and those that a test has confirmed as they are.
 func recordsOf(r result, place string, before trial.Settings) (all []record) {
-	workload := reports.Clean(beforePlace(r.want.Namespace, r.want.Kind, r.want.Name) + place)
+	workload := printable.Line(beforePlace(r.want.Namespace, r.want.Kind, r.want.Name) + place)
 	for _, l := range r.want.Limits {
 		for _, setting := range []string{trial.RequestSetting, trial.LimitSetting} {
 			s := slot{workload, l, setting}

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/display/watch"
-	"github.com/plimsoll/plimsoll/reports"
 )
 
 // Plain writes a reading as a table, for pipes.
@@ -23,7 +23,7 @@ func Plain(w io.Writer, r watch.Reading) error {
 			percent(now.Throttled), memoryText(now), set(units.Memory(c.MemoryRequest), c.MemoryRequest == 0), set(units.Memory(c.MemoryLimit), c.MemoryLimit == 0),
 			restarts(c), c.Danger.Why}
 		for i := range cells {
-			cells[i] = cmp.Or(reports.Clean(cells[i]), notSet)
+			cells[i] = cmp.Or(printable.Line(cells[i]), notSet)
 		}
 		fmt.Fprintln(t, strings.Join(cells, "\t"))
 	}
@@ -31,7 +31,7 @@ func Plain(w io.Writer, r watch.Reading) error {
 		return err
 	}
 	for _, text := range r.Unread {
-		b.WriteString("not read: " + reports.Clean(text) + "\n")
+		b.WriteString("not read: " + printable.Line(text) + "\n")
 	}
 	_, err := io.WriteString(w, b.String())
 	return err

@@ -12,6 +12,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"charm.land/lipgloss/v2"
 
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
@@ -123,7 +124,7 @@ func (m Trials) View() tea.View {
 	}
 	lines = append(lines, m.chain(m.height-len(lines)-2)...)
 	lines = append(lines, make([]string, max(0, m.height-2-len(lines)))...)
-	lines = append(lines[:min(len(lines), m.height-2)], doubt.Render(reports.Clean(m.notice)))
+	lines = append(lines[:min(len(lines), m.height-2)], doubt.Render(printable.Line(m.notice)))
 	stop := stopKey
 	if len(m.Goal.Before) == 0 { // a load alone changes nothing
 		stop.SetHelp("ctrl+c", "stop and report")
@@ -141,8 +142,8 @@ func (m Trials) head() []string {
 		}
 		about = "at most " + units.Time(max(0, m.Budget-spent).Truncate(time.Second)) + " left"
 	}
-	lines := []string{apart(strong.Render(reports.Clean(m.Title)), faint.Render(about), m.width)}
-	what := reports.Clean(m.now.Step.Scenario)
+	lines := []string{apart(strong.Render(printable.Line(m.Title)), faint.Render(about), m.width)}
+	what := printable.Line(m.now.Step.Scenario)
 	if m.now.Step.Purpose != "" {
 		what = fmt.Sprintf("trial %d: %s, %s", len(m.Ended)+1, reports.StepText(m.Goal, m.now.Step), what)
 	}
@@ -153,9 +154,9 @@ func (m Trials) head() []string {
 	}
 	lines = append(lines, apart(what, phase, m.width))
 	if m.now.GoesOn != "" {
-		lines = append(lines, doubt.Render("it goes on, because "+reports.Clean(m.now.GoesOn)))
+		lines = append(lines, doubt.Render("it goes on, because "+printable.Line(m.now.GoesOn)))
 	} else if m.Searches {
-		lines = append(lines, faint.Render(reports.Clean(m.now.Step.Reason)))
+		lines = append(lines, faint.Render(printable.Line(m.now.Step.Reason)))
 	}
 	track := bar(&done, m.width)
 	return append(lines, track, "")
@@ -181,7 +182,7 @@ func (m Trials) load() []string {
 	}
 	for _, slo := range m.Goal.HeldTo(m.now.Step.Standard).SLOs[m.now.Step.Scenario] {
 		if slo.Metric == metric.ResponseTime {
-			times += faint.Render(" · " + reports.Clean(slo.Text))
+			times += faint.Render(" · " + printable.Line(slo.Text))
 			break
 		}
 	}
@@ -240,7 +241,7 @@ func (m Trials) containers() []string {
 	lines := []string{faint.Render(left("CONTAINER", m.width-2*bars-40) + "  " + left("CPU / LIMIT", bars+12) + "THROTTLED  " + left("MEMORY / LIMIT", bars+12))}
 	for _, r := range rows[:min(room, len(rows))] {
 		memory := orNotKnown(r.use.Memory, units.Memory)
-		name := fmt.Sprintf("%s %d", reports.Clean(r.of.Container), r.of.Replica)
+		name := fmt.Sprintf("%s %d", printable.Line(r.of.Container), r.of.Replica)
 		if r.use.Restarts > 0 {
 			name += bad.Render("  " + units.Count(r.use.Restarts, "restart"))
 		}
@@ -260,7 +261,7 @@ func (m Trials) found() []string {
 	}
 	var all []string
 	for _, e := range tuner.Abandon(m.Goal, m.Ended, "").Result.Evidence {
-		text := reports.Clean(e.Limit.String()) + " "
+		text := printable.Line(e.Limit.String()) + " "
 		switch {
 		case e.Warm != nil && e.Need == 0:
 			continue // it is not searched

@@ -12,10 +12,10 @@ import (
 	"charm.land/lipgloss/v2"
 	"github.com/charmbracelet/x/ansi"
 
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/display/watch"
 	"github.com/plimsoll/plimsoll/internal/lists"
-	"github.com/plimsoll/plimsoll/reports"
 )
 
 // Watch lists containers by danger. It takes a watch.Reading as an event.
@@ -134,7 +134,7 @@ func (w Watch) columns() []column {
 	}}, memoryColumn(bars)}
 	if w.width >= 110 {
 		all = append(all, column{"RESTARTS", 8, func(c watch.Container) string { return right(restarts(c), 8) }},
-			column{"DANGER", w.width * 28 / 100, func(c watch.Container) string { return toneOf(c.Danger.Rank).Render(reports.Clean(c.Danger.Why)) }})
+			column{"DANGER", w.width * 28 / 100, func(c watch.Container) string { return toneOf(c.Danger.Rank).Render(printable.Line(c.Danger.Why)) }})
 	}
 	if w.width >= 160 {
 		all = append(all, column{"CPU, 10 MIN", 20, func(c watch.Container) string {
@@ -164,7 +164,7 @@ func name(c watch.Container, withNamespace bool) string {
 	if c.Name != "" {
 		text += " " + c.Name
 	}
-	return reports.Clean(text)
+	return printable.Line(text)
 }
 
 // tail keeps the end of a name, in which replicas differ.
@@ -262,7 +262,7 @@ func (w Watch) head() []string {
 	first := strong.Render(w.title) + faint.Render(" · "+units.Count(len(pods), what))
 	second := faint.Render(r.Source)
 	if len(r.Unread) > 0 {
-		second = doubt.Render("not read: " + reports.Clean(strings.Join(r.Unread, "; ")))
+		second = doubt.Render("not read: " + printable.Line(strings.Join(r.Unread, "; ")))
 	}
 	return []string{apart(first, faint.Render(r.At.Format("15:04:05")), w.width), second, ""}
 }
@@ -278,7 +278,7 @@ func (w Watch) foot() []string {
 		text := ""
 		if i < len(w.reading.Events) {
 			e := w.reading.Events[i]
-			text = faint.Render(e.At.In(w.reading.At.Location()).Format("15:04:05")) + "  " + reports.Clean(e.Where) + "  " + bad.Render(reports.Clean(e.Text))
+			text = faint.Render(e.At.In(w.reading.At.Location()).Format("15:04:05")) + "  " + printable.Line(e.Where) + "  " + bad.Render(printable.Line(e.Text))
 		}
 		lines = append(lines, text)
 	}
@@ -288,14 +288,14 @@ func (w Watch) foot() []string {
 func (w Watch) figures(c watch.Container) []string {
 	now, about := c.Now(), []string{}
 	if c.Workload != "" {
-		about = append(about, reports.Clean(c.Workload), "restarts "+restarts(c))
+		about = append(about, printable.Line(c.Workload), "restarts "+restarts(c))
 	}
 	for _, s := range w.reading.Scalers {
 		if s.Namespace == c.Namespace && s.Workload == c.Workload {
 			about = append(about, fmt.Sprintf("HPA: %d replicas, wants %d of %d–%d", s.Current, s.Wanted, s.Least, s.Most))
 		}
 	}
-	first := strong.Render(name(c, w.spans())) + "  " + toneOf(c.Danger.Rank).Render(reports.Clean(c.Danger.Why))
+	first := strong.Render(name(c, w.spans())) + "  " + toneOf(c.Danger.Rank).Render(printable.Line(c.Danger.Why))
 	cpu := fmt.Sprintf("CPU     %s · request %s · limit %s · throttled %s · pressure %s", cpuText(now.CPU), set(c.CPURequest.String(), c.CPURequest == 0),
 		set(c.CPULimit.String(), c.CPULimit == 0), percent(now.Throttled), percent(now.CPUStall))
 	if c.CPULimit == 0 {

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
-	"github.com/plimsoll/plimsoll/reports"
 )
 
 // confirm shows one plan for all copies, and asks once.
@@ -56,7 +56,7 @@ func (a *application) planText(found []inspection, plans []kube.Plan, estimate E
 	for n, plan := range plans {
 		t := found[n].workload.Original()
 		for _, text := range plan.Patched {
-			b.line("patches", "%s: %s", t, reports.Clean(text))
+			b.line("patches", "%s: %s", t, printable.Line(text))
 		}
 		if !plan.Monitored || n == 0 { // all have the same SLOs
 			b.monitoring(plan)

@@ -8,12 +8,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
-	"github.com/plimsoll/plimsoll/reports"
 )
 
 // A test that brings a workload along runs behind a fence (docs/adr/0012-fence.md). The proof creates objects, so it
@@ -84,7 +84,7 @@ func (f *fencing) parts(ctx context.Context) (parts copies.Fence, err error) {
 func (f *fencing) addToPlan(plan *kube.Plan) {
 	plan.Fenced = f.stands()
 	if f != nil && f.lack != nil {
-		plan.NoFence = reports.Clean(fault.Cause(f.lack))
+		plan.NoFence = printable.Line(fault.Cause(f.lack))
 	}
 }
 
@@ -125,7 +125,7 @@ func (f fenced) Begin(ctx context.Context) error {
 
 // agreeWithoutFence applies the rules for a test without a fence, tells the user what has changed, and asks again.
 func (i inspection) agreeWithoutFence(ctx context.Context) error {
-	i.Tell.Notice("the fence is not proven: " + reports.Clean(fault.Cause(i.fence.lack)))
+	i.Tell.Notice("the fence is not proven: " + printable.Line(fault.Cause(i.fence.lack)))
 	if err := i.checkHosts(i.workload.Original(), i.fence.copy.NamedHosts()); err != nil {
 		return err
 	}
@@ -171,7 +171,7 @@ func (f *fencing) explain(err error, tried []string) error {
 	if shared := f.copy.Shared(); len(tried) > 0 {
 		text = "Likely: " + triedToLeave(tried)
 	} else if len(shared) > 0 {
-		text += ". The settings name " + reports.Clean(strings.Join(shared, ", "))
+		text += ". The settings name " + printable.Line(strings.Join(shared, ", "))
 	}
 	return fault.WithRemedy(fmt.Errorf("%w\n  %s", err, text), liftFence())
 }
@@ -193,6 +193,6 @@ func (b *planLines) fence(hosts deployed.Hosts) {
 	b.line("", "Plimsoll proves that first. If the proof fails, nothing stops the copy, and this plan changes")
 	if shared := hosts.Shared(); len(shared) > 0 {
 		b.line("", "without the fence, the test shares %s, and a script needs --allow %s",
-			reports.Clean(strings.Join(shared, ", ")), AllowMigration)
+			printable.Line(strings.Join(shared, ", ")), AllowMigration)
 	}
 }

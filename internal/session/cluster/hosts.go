@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
-	"github.com/plimsoll/plimsoll/reports"
 )
 
 // allowHost begins a word of Config.Allow that accepts one host of another namespace, as in host=db.production.
@@ -42,7 +42,7 @@ func (c Config) checkHosts(t deployed.Target, hosts []deployed.Host) error {
 	var lines, words []string
 	for _, h := range hosts {
 		if h.OtherNamespace != "" && !c.allowsHost(h) {
-			lines = append(lines, reports.Clean(fmt.Sprintf("%s (%s): %s", h.Name, h.Setting, whyForeign(h))))
+			lines = append(lines, printable.Line(fmt.Sprintf("%s (%s): %s", h.Name, h.Setting, whyForeign(h))))
 			words = append(words, allowHost+h.Name)
 		}
 	}
@@ -94,6 +94,6 @@ func (b *planLines) hosts(plan kube.Plan) {
 	if isNews {
 		b.lines("hosts", lines)
 	} else if len(lines) > 0 {
-		b.detail("hosts", "%s", reports.Clean(strings.Join(lines, "; and ")))
+		b.detail("hosts", "%s", printable.Line(strings.Join(lines, "; and ")))
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
@@ -18,7 +19,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/counters"
-	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/tuner"
@@ -132,7 +132,7 @@ func (j *job) confirm(ctx context.Context, c connection) error {
 	b.line("shares", "the live databases, buckets and queues, unless workload.copy_patch names others")
 	b.line("", alsoRun)
 	for _, text := range plan.Patched {
-		b.line("patches", "%s", reports.Clean(text))
+		b.line("patches", "%s", printable.Line(text))
 	}
 	b.line("alerts", "may see its failures: silence job_name=%q", w.Target().Object)
 	if runs := time.Duration(c.Trials.Expect(bed.Goal).Trials); w.LastRun > 0 && w.Completions == 1 {

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
 	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/counters"
-	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -65,14 +65,14 @@ func (s *live) planText(plan kube.Plan, estimate Estimate, missing []preflight.M
 	t := s.workload.Target()
 	fmt.Fprintf(&b.short, "%s in namespace %s itself will change (--live)\n", t, t.Namespace)
 	if plan.Leftover != "" {
-		b.line("first", "restores what run %s left changed", reports.Clean(plan.Leftover))
+		b.line("first", "restores what run %s left changed", printable.Line(plan.Leftover))
 	}
 	var changed []string
 	for _, c := range plan.Changes {
 		changed = append(changed, c.Object)
 		b.detail("changes", "%s", c.Object)
 		for text := range strings.Lines(c.Text) {
-			b.detail("", "  %s", reports.Clean(strings.TrimSuffix(text, "\n")))
+			b.detail("", "  %s", printable.Line(strings.TrimSuffix(text, "\n")))
 		}
 	}
 	if len(changed) > 0 {

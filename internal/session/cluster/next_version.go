@@ -8,11 +8,11 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
-	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -27,13 +27,13 @@ func migrationRisk(plan kube.Plan) string {
 	}
 	text := "this version is not deployed, and may migrate the database as it starts"
 	if len(v.Jobs) > 0 {
-		text = reports.Clean(strings.Join(v.Jobs, ", ")) + " and the copy may migrate a shared database"
+		text = printable.Line(strings.Join(v.Jobs, ", ")) + " and the copy may migrate a shared database"
 	}
 	if len(v.InitContainers) > 0 {
-		text += " (init containers: " + reports.Clean(strings.Join(v.InitContainers, ", ")) + ")"
+		text += " (init containers: " + printable.Line(strings.Join(v.InitContainers, ", ")) + ")"
 	}
 	if shared := plan.Hosts.Shared(); len(plan.Hosts.Redirects) > 0 && len(shared) > 0 {
-		text += ", because the test still shares " + reports.Clean(strings.Join(shared, ", "))
+		text += ", because the test still shares " + printable.Line(strings.Join(shared, ", "))
 		if plan.NoFence != "" {
 			text += " and has no fence (" + plan.NoFence + ")"
 		}
@@ -67,19 +67,19 @@ func (b *planLines) version(v *kube.VersionPlan) {
 		return
 	}
 	if len(v.Temporary) > 0 {
-		b.line("", "and copies of %s; nothing else is applied", reports.Clean(strings.Join(v.Temporary, ", ")))
+		b.line("", "and copies of %s; nothing else is applied", printable.Line(strings.Join(v.Temporary, ", ")))
 	}
 	b.lines("brings", v.Brings)
 	b.lines("secrets", v.Secrets)
 	if len(v.Images) > 0 {
-		b.line("images", "%s", reports.Clean(strings.Join(v.Images, ", ")))
+		b.line("images", "%s", printable.Line(strings.Join(v.Images, ", ")))
 	}
 	if v.Chart != "" {
-		b.line("chart", "%s", reports.Clean(v.Chart))
+		b.line("chart", "%s", printable.Line(v.Chart))
 	}
 	if v.AbsentAccount != "" {
 		b.line("account", "the namespace has no ServiceAccount %s yet, so the copy runs as the default account",
-			reports.Clean(v.AbsentAccount))
+			printable.Line(v.AbsentAccount))
 	}
 }
 

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
-	"github.com/plimsoll/plimsoll/reports"
 )
 
 // ownImage chooses the image of the Pods that load, read and guard. The user's --image comes first. Next is the image
@@ -38,7 +38,7 @@ func (c connection) checkImage(makesPods bool) error {
 // planImage adds a line to the plan if loadImage will load an image.
 func (c connection) planImage(plan *planLines) {
 	if c.kind != nil {
-		plan.line("loads", "plimsoll's image into the kind cluster %s, where it stays", reports.Clean(c.kind.Cluster))
+		plan.line("loads", "plimsoll's image into the kind cluster %s, where it stays", printable.Line(c.kind.Cluster))
 	}
 }
 
@@ -60,5 +60,5 @@ func (c connection) loadImage(ctx context.Context) error {
 	}
 	return fmt.Errorf("nothing was changed: plimsoll can't load its image into the kind cluster %s: %w\n"+
 		"  To load no image, name one that the nodes have or can pull: --image REGISTRY/NAME:TAG",
-		reports.Clean(c.kind.Cluster), err)
+		printable.Line(c.kind.Cluster), err)
 }

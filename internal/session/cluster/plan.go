@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
 	"github.com/plimsoll/plimsoll/internal/lists"
@@ -14,7 +15,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/loadgen"
-	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/tuner"
@@ -62,7 +62,7 @@ func (i inspection) agree(ctx context.Context, plan kube.Plan, text *planLines) 
 	if i.makesPods() {
 		i.planImage(text)
 	}
-	text.line("cluster", "%s", reports.Clean(i.Name()))
+	text.line("cluster", "%s", printable.Line(i.Name()))
 	if i.DryRun { // which is for those who want to know all
 		i.Tell.Notice(text.short.String() + text.details.String())
 	} else if i.Planned || i.Again {
@@ -111,7 +111,7 @@ func (b *planLines) line(word, format string, args ...any) {
 // lines adds a line for each text, with the word before the first. The texts may come from the user's objects.
 func (b *planLines) lines(word string, texts []string) {
 	for _, text := range texts {
-		b.line(word, "%s", reports.Clean(text))
+		b.line(word, "%s", printable.Line(text))
 		word = ""
 	}
 }
@@ -123,11 +123,11 @@ func (b *planLines) detail(word, format string, args ...any) {
 func (b *planLines) lack(missing []preflight.Missing) {
 	for _, m := range missing {
 		if m.Fix == "" {
-			b.detail("unknown", "%s", reports.Clean(m.What))
+			b.detail("unknown", "%s", printable.Line(m.What))
 			continue
 		}
-		b.line("missing", "%s", reports.Clean(m.What))
-		b.line("", "  %s", reports.Clean(m.Fix))
+		b.line("missing", "%s", printable.Line(m.What))
+		b.line("", "  %s", printable.Line(m.Fix))
 	}
 }
 
@@ -168,13 +168,13 @@ func HeadersText(t scenarios.Traffic) string {
 	if len(all) == 0 {
 		return ""
 	}
-	return reports.Clean("with " + strings.Join(all, ", and "))
+	return printable.Line("with " + strings.Join(all, ", and "))
 }
 
 // repeats names the rare requests that a search sends again, and those that the file would have to allow.
 func (b *planLines) repeats(file scenarios.File) {
 	names := func(hits []scenarios.Hit) string {
-		return reports.Clean(strings.Join(lists.Map(hits, scenarios.Hit.Route), ", "))
+		return printable.Line(strings.Join(lists.Map(hits, scenarios.Hit.Route), ", "))
 	}
 	repeated, spared := runner.RareHits(file)
 	word := "repeats"
@@ -259,7 +259,7 @@ func copyPlan(
 	if isPatched(file) {
 		b.line("patches", "the copy's Pod as workload.copy_patch says")
 		for _, text := range plan.Patched {
-			b.line("", "  %s", reports.Clean(text))
+			b.line("", "  %s", printable.Line(text))
 		}
 	}
 	b.shares(plan, file)
@@ -294,7 +294,7 @@ func (b *planLines) shares(plan kube.Plan, file scenarios.File) {
 	case plan.Hosts.SharesNothing():
 		b.line("shares", "any host that Plimsoll can't see, as in an image. The settings name only Pods of this test")
 	case len(plan.Hosts.Redirects) > 0:
-		b.line("shares", "%s"+isReal, reports.Clean(strings.Join(plan.Hosts.Shared(), ", ")))
+		b.line("shares", "%s"+isReal, printable.Line(strings.Join(plan.Hosts.Shared(), ", ")))
 	case isPatched(file):
 		b.line("shares", "the live databases, queues and mail server, unless the patch names others"+isReal)
 	default:
@@ -325,7 +325,7 @@ func (b *planLines) risks(t deployed.Target, plan kube.Plan) {
 		b.line("unknown", "what is in %s: it is missing, or you may not read it", strings.Join(plan.Unread, ", "))
 	}
 	if plan.Broker != "" && !plan.Fenced && (plan.Worker || plan.Consumer == "") {
-		b.line("WARNING", "%s: %s. If it reads a queue there, the copy takes real messages", t, reports.Clean(plan.Broker))
+		b.line("WARNING", "%s: %s. If it reads a queue there, the copy takes real messages", t, printable.Line(plan.Broker))
 	}
 }
 
@@ -344,7 +344,7 @@ func EnginePlan(host string, rows [][3]string, file scenarios.File, search bool,
 	fmt.Fprintf(&b.short, "plimsoll tests containers of its own in the engine at %s, and removes them\n", host)
 	for _, row := range rows { // a word, names, and a remark on them
 		if row[1] != "" {
-			b.line(row[0], "%s", reports.Clean(row[1])+row[2])
+			b.line(row[0], "%s", printable.Line(row[1])+row[2])
 		}
 	}
 	b.sends(file, Estimate{})
@@ -356,7 +356,7 @@ func EnginePlan(host string, rows [][3]string, file scenarios.File, search bool,
 	b.line("shares", "whatever these containers call outside. What the requests do there is real")
 	b.line("", "timers, consumers and migrations also run in these containers")
 	for _, text := range warnings {
-		b.line("WARNING", "%s", reports.Clean(text))
+		b.line("WARNING", "%s", printable.Line(text))
 	}
 	return b.short.String()
 }
@@ -366,11 +366,11 @@ func sent(file scenarios.File) string {
 	if file.Traffic.Queue != nil {
 		return sentMessages(file)
 	}
-	names := lists.Map(file.Traffic.Hits, func(h scenarios.Hit) string { return reports.Clean(h.Route()) })
+	names := lists.Map(file.Traffic.Hits, func(h scenarios.Hit) string { return printable.Line(h.Route()) })
 	if most := 3; file.Traffic.Learned { // each gets a line of its own
 		names = []string{"these requests of the live Pods"}
 	} else if command := file.Traffic.Command; len(command) > 0 { // its arguments may hold secrets
-		names = []string{"the requests of " + reports.Clean(command[0])}
+		names = []string{"the requests of " + printable.Line(command[0])}
 	} else if len(names) > most {
 		names = append(names[:most], fmt.Sprintf("%d more", len(names)-most))
 	}

@@ -7,12 +7,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
-	"github.com/plimsoll/plimsoll/reports"
 )
 
 // agreementTo returns what a user accepts with the plan.
@@ -48,7 +48,7 @@ func (i inspection) checkSecondCopy(plan kube.Plan) error {
 		return fmt.Errorf("it would run without a fence: %w", i.fence.lack)
 	}
 	if more := beyond(*first, plan.Hosts.Shared()); len(more) > 0 {
-		names := reports.Clean(strings.Join(more, ", "))
+		names := printable.Line(strings.Join(more, ", "))
 		return fmt.Errorf("it would share %s, which the tested version does not", names)
 	}
 	return nil

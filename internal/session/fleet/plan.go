@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/production/traffic"
 	"github.com/plimsoll/plimsoll/internal/session"
@@ -35,7 +36,7 @@ func (r *batch) confirm(ctx context.Context, ask session.Ask) error {
 	for i, m := range r.members {
 		switch row := r.Report.Rows[i]; {
 		case m.row.Learned && !m.testable() && !row.Done:
-			fmt.Fprintf(&b, "\n  %s: left out: %s", row.Workload(), reports.Clean(m.row.Why))
+			fmt.Fprintf(&b, "\n  %s: left out: %s", row.Workload(), printable.Line(m.row.Why))
 		case !r.due(i):
 			fmt.Fprintf(&b, "\n  %s: skipped (%s)", row.Workload(), strings.ReplaceAll(string(row.State), "_", " "))
 		case m.file.Job != nil:
@@ -54,7 +55,7 @@ func (r *batch) confirm(ctx context.Context, ask session.Ask) error {
 		}
 	}
 	if inCluster {
-		b.WriteString("\nThe cluster is " + reports.Clean(r.each.Cluster.Name()) + ".")
+		b.WriteString("\nThe cluster is " + printable.Line(r.each.Cluster.Name()) + ".")
 	}
 	b.WriteString(r.headersText())
 	if learned {
@@ -98,7 +99,7 @@ func whyTested(row reports.FleetRow) (lines []string) {
 	}
 	word := "because"
 	for _, reason := range row.Values.WorthATest {
-		lines, word = append(lines, cluster.PlanLine(word, reports.Clean(reason.Text))), ""
+		lines, word = append(lines, cluster.PlanLine(word, printable.Line(reason.Text))), ""
 	}
 	return lines
 }

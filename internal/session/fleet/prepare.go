@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
@@ -12,7 +13,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/opener"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/store/newfile"
-	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -62,7 +62,7 @@ func prepareSearch(ctx context.Context, c subject.Config) (preparedSearch, error
 		lines = append(lines, cluster.PlanLine("learned", origin))
 	}
 	if s.Learned != nil {
-		lines = append(lines, cluster.PlanLine("learned", "now, from "+reports.Clean(s.Learned.Seen.Source)))
+		lines = append(lines, cluster.PlanLine("learned", "now, from "+printable.Line(s.Learned.Seen.Source)))
 		if busier := s.Learned.Seen.Busier; busier != "" {
 			lines = append(lines, cluster.PlanLine("peak", busier))
 		}

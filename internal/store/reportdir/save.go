@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/store/oldkeys"
@@ -95,7 +96,7 @@ func holdsMore(path, runID string, report []byte) string {
 		return "it is of another run"
 	}
 	if lost, _ := oldkeys.Lost(stored, report); len(lost) > 0 { // both are JSON
-		return fmt.Sprintf("it holds %s that the run log does not give, such as %s", units.Count(len(lost), "value"), reports.Clean(lost[0]))
+		return fmt.Sprintf("it holds %s that the run log does not give, such as %s", units.Count(len(lost), "value"), printable.Line(lost[0]))
 	}
 	return ""
 }
