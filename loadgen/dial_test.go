@@ -249,7 +249,7 @@ func TestTLSFailures(t *testing.T) {
 				server := secureServer(t, nil, func(http.ResponseWriter, *http.Request) {})
 				plan := securePlan(t, server, protocol)
 				test.change(&plan)
-				wantAll(t, plan, TLSFailure, test.says)
+				wantAll(t, plan, tlsFailure, test.says)
 			})
 		}
 		t.Run(string(protocol)+" to a server without TLS", func(t *testing.T) {
@@ -257,7 +257,7 @@ func TestTLSFailures(t *testing.T) {
 			plan := planFor(rawServer(t, func(conn net.Conn) { conn.Write([]byte("220 mail ready\r\n")); silent(conn) }), 100, 100*time.Millisecond)
 			plan.Traffic.URL = strings.Replace(plan.Traffic.URL, "http:", "https:", 1)
 			plan.Traffic.Protocol = protocol
-			wantAll(t, plan, TLSFailure, "TLS")
+			wantAll(t, plan, tlsFailure, "TLS")
 		})
 	}
 }

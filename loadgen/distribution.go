@@ -110,8 +110,8 @@ func (d Distribution) Censored() int64 {
 	return d.all.total() - d.known.total()
 }
 
-// Overflow is the number of hits over an hour, the longest time that is recorded.
-func (d Distribution) Overflow() int64 { return d.opened().all.overflow }
+// overflow is the number of hits over an hour, the longest time that is recorded.
+func (d Distribution) overflow() int64 { return d.opened().all.overflow }
 
 // Quantile returns the least time that a share q (0–1) of all hits did not exceed (nearest rank); false: no hit.
 func (d Distribution) Quantile(q float64) (Quantile, bool) {
@@ -179,7 +179,7 @@ type distributionJSON struct {
 func (d Distribution) toJSON() distributionJSON {
 	d = d.opened()
 	out := distributionJSON{
-		Count: d.Count(), Censored: d.Censored(), Overflow: d.Overflow(),
+		Count: d.Count(), Censored: d.Censored(), Overflow: d.overflow(),
 		All: d.HDR(), KnownOverflow: d.known.overflow, Least: d.least,
 	}
 	if d.Censored() > 0 {
@@ -424,7 +424,7 @@ func writeInterval(log *hdrhistogram.HistogramLogWriter, tag string, begin, end 
 	if d.Count() == 0 {
 		return nil
 	}
-	if n := d.Overflow(); n > 0 {
+	if n := d.overflow(); n > 0 {
 		if err := log.OutputComment(fmt.Sprintf("[%s: %d requests over 1 h are left out]", tag, n)); err != nil {
 			return err
 		}

@@ -149,7 +149,7 @@ func TestDistributionJSONComesBackWhole(t *testing.T) {
 		if err := json.Unmarshal(text, &back); err != nil {
 			t.Fatalf("%s: %v", text, err)
 		}
-		if back.Count() != d.Count() || back.Censored() != d.Censored() || back.Overflow() != d.Overflow() ||
+		if back.Count() != d.Count() || back.Censored() != d.Censored() || back.overflow() != d.overflow() ||
 			!slices.Equal(back.Quantiles(usualQuantiles()...), d.Quantiles(usualQuantiles()...)) {
 			t.Errorf("%s came back as %+v, want %+v", text, back.Quantiles(1), d.Quantiles(1))
 		}
@@ -201,8 +201,8 @@ func TestHistogramCountsOverflowAndNeverClampsIt(t *testing.T) {
 	if q, _ := d.Quantile(1); q.Time != longest || !q.AtLeast {
 		t.Errorf("maximum %+v, want at least 1 h", q)
 	}
-	if d.Overflow() != 2 || d.Count() != 5 || d.Censored() != 0 {
-		t.Errorf("overflow %d, count %d, censored %d", d.Overflow(), d.Count(), d.Censored())
+	if d.overflow() != 2 || d.Count() != 5 || d.Censored() != 0 {
+		t.Errorf("overflow %d, count %d, censored %d", d.overflow(), d.Count(), d.Censored())
 	}
 }
 

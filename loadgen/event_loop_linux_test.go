@@ -92,7 +92,7 @@ func TestDescriptorsExhausted(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if result.Outcomes[Exhausted] == 0 || result.Outcomes[Unfinished] == 0 || !strings.Contains(result.Errors[Exhausted], "too many open files") {
+		if result.Outcomes[generatorExhausted] == 0 || result.Outcomes[unfinishedAtEnd] == 0 || !strings.Contains(result.Errors[generatorExhausted], "too many open files") {
 			t.Errorf("outcomes %v, errors %v", result.Outcomes, result.Errors)
 		}
 	})
@@ -177,7 +177,7 @@ func TestLoopsOnEveryCore(t *testing.T) {
 			t.Errorf("request %d was sent %d times", n, times)
 		}
 	}
-	if unsent := result.Outcomes[Late] + result.Outcomes[Dropped]; sent < 5000-unsent-result.Outcomes[Unfinished]-result.Outcomes[Timeout] {
+	if unsent := result.Outcomes[Late] + result.Outcomes[droppedAtCap]; sent < 5000-unsent-result.Outcomes[unfinishedAtEnd]-result.Outcomes[Timeout] {
 		t.Errorf("%d requests arrived; outcomes %v", sent, result.Outcomes)
 	}
 }

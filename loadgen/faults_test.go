@@ -164,19 +164,19 @@ func TestFaultsHaveOutcomes(t *testing.T) {
 		{"204", answering("HTTP/1.1 204 No Content\r\n\r\n"), OK, ""},
 		{"status", answering("HTTP/1.1 503 No\r\nContent-Length: 0\r\n\r\n"), UnexpectedStatus, ""},
 		{"body", answering("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nno"), UnexpectedBody, ""},
-		{"closed at once", func(net.Conn) {}, Reset, ""},
-		{"closed without a reply", answeringOnce(""), Reset, "without a reply"},
-		{"reset without a reply", resetting(""), Reset, "reset"},
+		{"closed at once", func(net.Conn) {}, connectionReset, ""},
+		{"closed without a reply", answeringOnce(""), connectionReset, "without a reply"},
+		{"reset without a reply", resetting(""), connectionReset, "reset"},
 		{"never answered", silent, Timeout, "within 50ms"},
 		{"slow body", func(conn net.Conn) { answering("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nok")(conn) }, Timeout, ""},
-		{"truncated head", answeringOnce("HTTP/1.1 200 OK\r\nContent-"), Protocol, "in the middle"},
-		{"truncated body", answeringOnce("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nok"), Protocol, "in the middle"},
-		{"truncated chunk", answeringOnce("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n9\r\nok"), Protocol, "in the middle"},
-		{"body longer than said", answering("HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\nok"), Protocol, "longer"},
-		{"no number", answering("HTTP/1.1 200 OK\r\nContent-Length: -1\r\n\r\n"), Protocol, "Content-Length"},
-		{"two lengths", answering("HTTP/1.1 200 OK\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\nok"), Protocol, "Content-Length"},
-		{"garbage", answering("SSH-2.0-OpenSSH_9.2\r\n"), Protocol, "not HTTP/1"},
-		{"64 KiB head", answering("HTTP/1.1 200 OK\r\nX: " + strings.Repeat("x", 64<<10) + "\r\n\r\n"), Protocol, "64 KiB"},
+		{"truncated head", answeringOnce("HTTP/1.1 200 OK\r\nContent-"), invalidReply, "in the middle"},
+		{"truncated body", answeringOnce("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nok"), invalidReply, "in the middle"},
+		{"truncated chunk", answeringOnce("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n9\r\nok"), invalidReply, "in the middle"},
+		{"body longer than said", answering("HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\nok"), invalidReply, "longer"},
+		{"no number", answering("HTTP/1.1 200 OK\r\nContent-Length: -1\r\n\r\n"), invalidReply, "Content-Length"},
+		{"two lengths", answering("HTTP/1.1 200 OK\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\nok"), invalidReply, "Content-Length"},
+		{"garbage", answering("SSH-2.0-OpenSSH_9.2\r\n"), invalidReply, "not HTTP/1"},
+		{"64 KiB head", answering("HTTP/1.1 200 OK\r\nX: " + strings.Repeat("x", 64<<10) + "\r\n\r\n"), invalidReply, "64 KiB"},
 	}
 	certificates := httptest.NewTLSServer(nil)
 	defer certificates.Close()
@@ -191,7 +191,7 @@ func TestFaultsHaveOutcomes(t *testing.T) {
 						plan.Traffic.Timeout = 50 * time.Millisecond
 					}
 					says := test.says
-					if choose(&plan); !usesLoops(plan) && test.want == Protocol {
+					if choose(&plan); !usesLoops(plan) && test.want == invalidReply {
 						if says == "longer" {
 							t.Skip("net/http takes the reply as long as it says, and closes the connection")
 						}
@@ -231,7 +231,7 @@ func TestNobodyListens(t *testing.T) {
 		listener.Close()
 		plan := planFor("http://"+listener.Addr().String(), 100, 100*time.Millisecond)
 		choose(&plan)
-		wantAll(t, plan, Refused, "refused")
+		wantAll(t, plan, connectionRefused, "refused")
 	})
 }
 
@@ -239,7 +239,7 @@ func TestNameWithoutAddress(t *testing.T) {
 	forEngines(t, func(t *testing.T, choose func(*Plan)) {
 		plan := planFor("http://no-such-name.invalid:80", 100, 100*time.Millisecond)
 		choose(&plan)
-		wantAll(t, plan, Resolve, "no-such-name.invalid")
+		wantAll(t, plan, unresolvedName, "no-such-name.invalid")
 	})
 }
 
@@ -261,7 +261,7 @@ func TestDeadReplicaStallsNobody(t *testing.T) {
 		if result.ReplicaOK[0] != 0 || result.ReplicaOK[1]+result.Outcomes[Late] < 100 {
 			t.Errorf("ok requests by replica %v, want none and 100; outcomes %v", result.ReplicaOK, result.Outcomes)
 		}
-		if result.Outcomes[Unfinished] < 38 || result.Outcomes[Unfinished] > 40 {
+		if result.Outcomes[unfinishedAtEnd] < 38 || result.Outcomes[unfinishedAtEnd] > 40 {
 			t.Errorf("outcomes %v, want up to 40 requests unfinished, all that are allowed in flight", result.Outcomes)
 		}
 	})

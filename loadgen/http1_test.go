@@ -342,8 +342,8 @@ func TestRedirects(t *testing.T) {
 		"/same":           {OK, "text", ""},
 		"/deep/down?a=/b": {OK, "beside", ""},
 		"/away":           {OK, "elsewhere", ""},
-		"/circle":         {Protocol, "", "redirected more than 10 times"},
-		"/nowhere":        {Protocol, "", "gopher"},
+		"/circle":         {invalidReply, "", "redirected more than 10 times"},
+		"/nowhere":        {invalidReply, "", "gopher"},
 	} {
 		t.Run(path, func(t *testing.T) {
 			checkLeaks(t)

@@ -286,7 +286,7 @@ func TestEveryHitCountsOnce(t *testing.T) {
 			r, err := Run(t.Context(), change(plan))
 			mu.Lock()
 			defer mu.Unlock()
-			if err != nil || sumOf(r.Outcomes) != r.Hits || last.InFlight != 0 || r.Outcomes[OK] > answered || r.Outcomes[Unfinished]+r.Outcomes[Protocol] > 0 {
+			if err != nil || sumOf(r.Outcomes) != r.Hits || last.InFlight != 0 || r.Outcomes[OK] > answered || r.Outcomes[unfinishedAtEnd]+r.Outcomes[invalidReply] > 0 {
 				t.Errorf("outcomes %v of %d requests, %d answered, %d left in flight; %v, %v", r.Outcomes, r.Hits, answered, last.InFlight, r.Errors, err)
 			}
 			for path, times := range processed {

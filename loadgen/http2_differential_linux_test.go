@@ -165,27 +165,27 @@ var scriptedReplies = map[string]struct {
 		s.ok().data(true, "needle")
 	}, OK},
 	"last request of a connection": {func(s *script) { s.WriteGoAway(1, http2.ErrCodeNo, nil); s.ok().data(true, "needle") }, OK},
-	"always refused":               {func(s *script) { s.WriteRSTStream(s.id, http2.ErrCodeRefusedStream) }, Reset},
-	"always gone away":             {func(s *script) { s.WriteGoAway(0, http2.ErrCodeNo, nil) }, Reset},
-	"reset in the body":            {func(s *script) { s.ok().data(false, "needle").WriteRSTStream(s.id, http2.ErrCodeInternal) }, Reset},
-	"shorter than said":            {func(s *script) { s.ok("content-length", "9").data(true, "needle") }, Reset},
-	"longer than said":             {func(s *script) { s.ok("content-length", "2").data(true, "needle") }, Protocol},
-	"no status":                    {func(s *script) { s.head(true, "server", "x") }, Reset},
-	"status of letters":            {func(s *script) { s.head(true, ":status", "ok") }, Reset},
-	"status after a field":         {func(s *script) { s.head(true, "server", "x", ":status", "200") }, Reset},
-	"name in capitals":             {func(s *script) { s.head(true, ":status", "200", "Server", "x") }, Reset},
-	"line break in a value":        {func(s *script) { s.head(true, ":status", "200", "server", "a\nb") }, Reset},
-	"only interim":                 {func(s *script) { s.head(true, ":status", "100") }, Reset},
-	"body before the head":         {func(s *script) { s.data(true, "needle") }, Reset},
-	"window widened by 0":          {func(s *script) { s.WriteWindowUpdate(s.id, 0) }, Reset},
-	"trailers that go on":          {func(s *script) { s.ok().head(false, "x-sum", "1") }, Protocol},
-	"body of no stream":            {func(s *script) { s.WriteData(1001, true, nil) }, Protocol},
+	"always refused":               {func(s *script) { s.WriteRSTStream(s.id, http2.ErrCodeRefusedStream) }, connectionReset},
+	"always gone away":             {func(s *script) { s.WriteGoAway(0, http2.ErrCodeNo, nil) }, connectionReset},
+	"reset in the body":            {func(s *script) { s.ok().data(false, "needle").WriteRSTStream(s.id, http2.ErrCodeInternal) }, connectionReset},
+	"shorter than said":            {func(s *script) { s.ok("content-length", "9").data(true, "needle") }, connectionReset},
+	"longer than said":             {func(s *script) { s.ok("content-length", "2").data(true, "needle") }, invalidReply},
+	"no status":                    {func(s *script) { s.head(true, "server", "x") }, connectionReset},
+	"status of letters":            {func(s *script) { s.head(true, ":status", "ok") }, connectionReset},
+	"status after a field":         {func(s *script) { s.head(true, "server", "x", ":status", "200") }, connectionReset},
+	"name in capitals":             {func(s *script) { s.head(true, ":status", "200", "Server", "x") }, connectionReset},
+	"line break in a value":        {func(s *script) { s.head(true, ":status", "200", "server", "a\nb") }, connectionReset},
+	"only interim":                 {func(s *script) { s.head(true, ":status", "100") }, connectionReset},
+	"body before the head":         {func(s *script) { s.data(true, "needle") }, connectionReset},
+	"window widened by 0":          {func(s *script) { s.WriteWindowUpdate(s.id, 0) }, connectionReset},
+	"trailers that go on":          {func(s *script) { s.ok().head(false, "x-sum", "1") }, invalidReply},
+	"body of no stream":            {func(s *script) { s.WriteData(1001, true, nil) }, invalidReply},
 	"entry that no table has": {func(s *script) {
 		s.WriteHeaders(http2.HeadersFrameParam{StreamID: s.id, BlockFragment: []byte{0xfe}, EndHeaders: true})
-	}, Protocol},
+	}, invalidReply},
 	"push": {func(s *script) {
 		s.WritePushPromise(http2.PushPromiseParam{StreamID: s.id, PromiseID: 2, EndHeaders: true})
-	}, Protocol},
+	}, invalidReply},
 	"never answered": {func(*script) {}, Timeout},
 	"never ended":    {func(s *script) { s.ok().data(false, "needle") }, Timeout},
 
@@ -195,11 +195,11 @@ var scriptedReplies = map[string]struct {
 	"gRPC only trailers":     {func(s *script) { s.head(true, ":status", "200", "grpc-status", "8", "grpc-message", "too%20much") }, UnexpectedStatus},
 	"gRPC fails late":        {func(s *script) { s.ok().data(false, emptyMessage).head(true, "grpc-status", "13") }, UnexpectedStatus},
 	"gRPC behind a proxy":    {func(s *script) { s.head(false, ":status", "503").data(true, "no upstream") }, UnexpectedStatus},
-	"gRPC without status":    {func(s *script) { s.ok().data(true, emptyMessage) }, Protocol},
-	"gRPC status of letters": {func(s *script) { s.ok().head(true, "grpc-status", "ok") }, Protocol},
-	"gRPC without a message": {func(s *script) { s.ok().head(true, "grpc-status", "0") }, Protocol},
-	"gRPC two messages":      {func(s *script) { s.ok().data(false, emptyMessage+emptyMessage).head(true, "grpc-status", "0") }, Protocol},
-	"gRPC compressed":        {func(s *script) { s.ok().data(false, "\x01\x00\x00\x00\x00").head(true, "grpc-status", "0") }, Protocol},
+	"gRPC without status":    {func(s *script) { s.ok().data(true, emptyMessage) }, invalidReply},
+	"gRPC status of letters": {func(s *script) { s.ok().head(true, "grpc-status", "ok") }, invalidReply},
+	"gRPC without a message": {func(s *script) { s.ok().head(true, "grpc-status", "0") }, invalidReply},
+	"gRPC two messages":      {func(s *script) { s.ok().data(false, emptyMessage+emptyMessage).head(true, "grpc-status", "0") }, invalidReply},
+	"gRPC compressed":        {func(s *script) { s.ok().data(false, "\x01\x00\x00\x00\x00").head(true, "grpc-status", "0") }, invalidReply},
 }
 
 func TestScriptedRepliesAlike(t *testing.T) {
@@ -225,7 +225,7 @@ func TestScriptedRepliesAlike(t *testing.T) {
 // The library is left out: it waits for a lock of its own for ever.
 func TestWindowTooWide(t *testing.T) {
 	url := rawServer(t, scripted(func(s *script) { s.WriteWindowUpdate(s.id, 1<<31-1) }))
-	wantAll(t, shortPlan(url, scenarios.Hit{}), Reset, "FLOW_CONTROL_ERROR")
+	wantAll(t, shortPlan(url, scenarios.Hit{}), connectionReset, "FLOW_CONTROL_ERROR")
 }
 
 // The server refuses each hit once, and processes it once.

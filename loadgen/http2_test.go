@@ -84,7 +84,7 @@ func TestHTTP2StreamReset(t *testing.T) {
 		w.(http.Flusher).Flush()
 		panic(http.ErrAbortHandler)
 	})
-	wantAll(t, http2Plan(url), Reset, "INTERNAL_ERROR")
+	wantAll(t, http2Plan(url), connectionReset, "INTERNAL_ERROR")
 }
 
 func TestHTTP2Timeout(t *testing.T) {
@@ -112,9 +112,9 @@ func TestHTTP2Redirect(t *testing.T) {
 
 func TestHTTP2ToHTTP1Server(t *testing.T) {
 	checkLeaks(t)
-	result := wantAll(t, http2Plan(rawServer(t, answering("HTTP/1.1 400 Bad Request\r\n\r\n"))), Protocol, "http2")
+	result := wantAll(t, http2Plan(rawServer(t, answering("HTTP/1.1 400 Bad Request\r\n\r\n"))), invalidReply, "http2")
 	// The first hit to notice may be one whose connection another has found out about.
-	if says := result.Errors[Protocol]; !strings.Contains(says, "HTTP/1.1") && !strings.Contains(says, "could not be established") {
+	if says := result.Errors[invalidReply]; !strings.Contains(says, "HTTP/1.1") && !strings.Contains(says, "could not be established") {
 		t.Errorf("error %q", says)
 	}
 }
@@ -131,7 +131,7 @@ func TestHTTP2GoAway(t *testing.T) {
 func TestHTTP2GoAwayProcessed(t *testing.T) {
 	checkLeaks(t)
 	url := rawServer(t, func(conn net.Conn) { serveStreams(conn, 0, true) })
-	wantAll(t, http2Plan(url), Reset, "ENHANCE_YOUR_CALM")
+	wantAll(t, http2Plan(url), connectionReset, "ENHANCE_YOUR_CALM")
 }
 
 // serveStreams answers so many streams and sends a GOAWAY to the next. If processed is true the GOAWAY counts that one

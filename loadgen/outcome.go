@@ -15,20 +15,20 @@ type Outcome string
 
 // Each outcome has its own histogram.
 const (
-	OK               Outcome = "ok"
-	UnexpectedStatus Outcome = "unexpected_status"
-	UnexpectedBody   Outcome = "unexpected_body"
-	Refused          Outcome = "refused"
-	Reset            Outcome = "reset"
-	Timeout          Outcome = "timeout"
-	Dropped          Outcome = "dropped"    // not sent: the cap on hits in flight was reached
-	Late             Outcome = "late"       // not sent: the generator was too late, which is not the server's fault
-	Unfinished       Outcome = "unfinished" // still in flight after the grace at the end
-	Protocol         Outcome = "protocol"   // no valid reply: garbage, truncated, wrong length
-	TLSFailure       Outcome = "tls"
-	Resolve          Outcome = "resolve"   // the name has no address
-	Exhausted        Outcome = "exhausted" // the generator had no ephemeral port or file descriptor left
-	Failed           Outcome = "failed"    // a worker gave the message up
+	OK                 Outcome = "ok"
+	UnexpectedStatus   Outcome = "unexpected_status"
+	UnexpectedBody     Outcome = "unexpected_body"
+	connectionRefused  Outcome = "refused"
+	connectionReset    Outcome = "reset"
+	Timeout            Outcome = "timeout"
+	droppedAtCap       Outcome = "dropped"    // not sent: the cap on hits in flight was reached
+	Late               Outcome = "late"       // not sent: the generator was too late, which is not the server's fault
+	unfinishedAtEnd    Outcome = "unfinished" // still in flight after the grace at the end
+	invalidReply       Outcome = "protocol"   // no valid reply: garbage, truncated, wrong length
+	tlsFailure         Outcome = "tls"
+	unresolvedName     Outcome = "resolve"   // the name has no address
+	generatorExhausted Outcome = "exhausted" // the generator had no ephemeral port or file descriptor left
+	Failed             Outcome = "failed"    // a worker gave the message up
 )
 
 // outcomeIndex saves a map lookup for each hit.
@@ -54,8 +54,8 @@ const (
 
 func (i outcomeIndex) outcome() Outcome {
 	return [outcomeCount]Outcome{
-		OK, UnexpectedStatus, UnexpectedBody, Refused, Reset, Timeout, Dropped, Late, Unfinished, Protocol, TLSFailure,
-		Resolve, Exhausted, Failed,
+		OK, UnexpectedStatus, UnexpectedBody, connectionRefused, connectionReset, Timeout, droppedAtCap, Late, unfinishedAtEnd, invalidReply, tlsFailure,
+		unresolvedName, generatorExhausted, Failed,
 	}[i]
 }
 

@@ -60,9 +60,9 @@ func testFewPorts(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			sent := result.Outcomes[Unfinished] // the kernel may give out one fewer than there are
-			if sent < 1 || sent > 3 || sent+result.Outcomes[Exhausted]+result.Outcomes[Late] != result.Hits ||
-				!strings.Contains(result.Errors[Exhausted], "cannot assign requested address") {
+			sent := result.Outcomes[unfinishedAtEnd] // the kernel may give out one fewer than there are
+			if sent < 1 || sent > 3 || sent+result.Outcomes[generatorExhausted]+result.Outcomes[Late] != result.Hits ||
+				!strings.Contains(result.Errors[generatorExhausted], "cannot assign requested address") {
 				t.Errorf("outcomes %v, errors %v; want 3 unfinished at most and the others exhausted", result.Outcomes, result.Errors)
 			}
 			if !strings.Contains(strings.Join(result.Invalid, "; "), "no ephemeral port") {

@@ -219,7 +219,7 @@ func TestLagLeavesOutWhatTheServerCaused(t *testing.T) {
 	if result.Response.Count() != 2 {
 		t.Errorf("response of %d requests, want of all but the late one, of which the service never knew", result.Response.Count())
 	}
-	if result.Achieved != 0.25 || result.Outcomes[Dropped] != 1 || result.Outcomes[Late] != 1 {
+	if result.Achieved != 0.25 || result.Outcomes[droppedAtCap] != 1 || result.Outcomes[Late] != 1 {
 		t.Errorf("achieved %v/s, %v", result.Achieved, result.Outcomes)
 	}
 }

@@ -336,7 +336,7 @@ func invalidReasons(plan Plan, r Result) []string {
 	if g := r.Generator; !r.ClosedLoop && g.Cores > maxCPURatio*float64(g.Allowed) {
 		add("the generator was out of CPU: it used %.2f of %d cores", g.Cores, g.Allowed)
 	}
-	if n := r.Outcomes[Exhausted]; n > 0 {
+	if n := r.Outcomes[generatorExhausted]; n > 0 {
 		add("%s requests could not be sent: the generator had no ephemeral port or file descriptor left", formatCount(n))
 	}
 	if n := sumOf(r.Outcomes); n != r.Hits {

@@ -45,15 +45,17 @@ func TestDoubts(t *testing.T) {
 		{"no quota", 0, func(r *Result) { r.Generator.Periods, r.Generator.ThrottledPeriods = nil, nil }, ""},
 		{"out of CPU", 0, func(r *Result) { r.Generator.Cores = 1.95 }, "it used 1.95 of 2 cores"},
 		{"closed loop uses all it can", 0, func(r *Result) { r.Generator.Cores, r.ClosedLoop = 1.95, true }, ""},
-		{"exhausted", 0, func(r *Result) { r.Outcomes = map[Outcome]int64{OK: 999, Exhausted: 1} }, "1 requests could not be sent"},
+		{"exhausted", 0, func(r *Result) { r.Outcomes = map[Outcome]int64{OK: 999, generatorExhausted: 1} }, "1 requests could not be sent"},
 		{"a few late", 0, func(r *Result) { r.Outcomes = map[Outcome]int64{OK: 995, Late: 5} }, ""},
 		{"late", 0, func(r *Result) { r.Outcomes = map[Outcome]int64{OK: 994, Late: 6} },
 			"6 of 1,000 requests were not sent because the generator was too late for them"},
 		{"lost count", 0, func(r *Result) { r.Outcomes = map[Outcome]int64{OK: 999} }, "1,000 requests were planned but 999 have an outcome"},
 		// What a slow or broken server does is its own failure, and a valid run.
 		{"all dropped at the cap", 0,
-			func(r *Result) { r.Lag, r.Outcomes = Distribution{}, map[Outcome]int64{Dropped: 1000} }, ""},
-		{"refused", 0, func(r *Result) { r.Outcomes = map[Outcome]int64{Refused: 600, Timeout: 300, Unfinished: 100} }, ""},
+			func(r *Result) { r.Lag, r.Outcomes = Distribution{}, map[Outcome]int64{droppedAtCap: 1000} }, ""},
+		{"refused", 0, func(r *Result) {
+			r.Outcomes = map[Outcome]int64{connectionRefused: 600, Timeout: 300, unfinishedAtEnd: 100}
+		}, ""},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			r := fine()
@@ -110,8 +112,8 @@ func examples() map[string]Result {
 			h.outcome, h.sent, h.done = outcomeDropped, notSent, h.planned
 		}
 	})
-	failed.Errors = map[Outcome]string{Refused: "dial tcp 10.0.0.2:80: connect: connection refused"}
-	failed.Kinds[0].FirstError = failed.Errors[Refused]
+	failed.Errors = map[Outcome]string{connectionRefused: "dial tcp 10.0.0.2:80: connect: connection refused"}
+	failed.Kinds[0].FirstError = failed.Errors[connectionRefused]
 	failed.Kinds[1].Unexpected = &Reply{Status: 302, Location: "/login"}
 
 	invalid := fixedRun(planOf(constant(500, 10*time.Second)), func(k int, h *hitRecord) {

@@ -183,8 +183,8 @@ func TestIdleCloseCrossesHit(t *testing.T) {
 		want   Outcome
 	}{
 		{"GET", minIdleForRetry + 100*time.Millisecond, OK},
-		{"POST", minIdleForRetry + 100*time.Millisecond, Reset},
-		{"GET", 100 * time.Millisecond, Reset},
+		{"POST", minIdleForRetry + 100*time.Millisecond, connectionReset},
+		{"GET", 100 * time.Millisecond, connectionReset},
 	} {
 		t.Run(test.method+" after "+test.pause.String(), func(t *testing.T) {
 			t.Parallel()
@@ -221,8 +221,8 @@ func TestDroppedAtCap(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		dropped := result.Outcomes[Dropped] + result.Outcomes[Late]
-		if result.Outcomes[Unfinished] != 5 || dropped != 35 || result.MaxInFlight != 5 {
+		dropped := result.Outcomes[droppedAtCap] + result.Outcomes[Late]
+		if result.Outcomes[unfinishedAtEnd] != 5 || dropped != 35 || result.MaxInFlight != 5 {
 			t.Errorf("outcomes %v with at most %d in flight, want 5 unfinished and 35 dropped", result.Outcomes, result.MaxInFlight)
 		}
 	})
@@ -262,7 +262,7 @@ func TestInterruptedDrain(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if result.Complete || result.Outcomes[Unfinished] == 0 || result.Outcomes[Unfinished]+result.Outcomes[Late] != result.Hits {
+		if result.Complete || result.Outcomes[unfinishedAtEnd] == 0 || result.Outcomes[unfinishedAtEnd]+result.Outcomes[Late] != result.Hits {
 			t.Errorf("complete %v, outcomes %v of %d requests", result.Complete, result.Outcomes, result.Hits)
 		}
 	})
@@ -300,7 +300,7 @@ func TestClosedLoopOfRefusals(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if most := int64(openingRate*time.Since(began).Seconds() + openingBurst + 8); result.Hits == 0 || result.Outcomes[Refused] != result.Hits || result.Hits > most {
+		if most := int64(openingRate*time.Since(began).Seconds() + openingBurst + 8); result.Hits == 0 || result.Outcomes[connectionRefused] != result.Hits || result.Hits > most {
 			t.Errorf("outcomes %v of %d requests, want at most %d, all refused", result.Outcomes, result.Hits, most)
 		}
 	})

@@ -136,7 +136,7 @@ func TestGeneratorsShareALoad(t *testing.T) {
 			}
 		}
 		// On a busy machine, a hit may arrive and get no reply within the grace.
-		if unanswered := int64(len(got)) - 2 - r.Outcomes[OK]; len(runs) != 3 || unanswered < 0 || unanswered > r.Outcomes[Unfinished] {
+		if unanswered := int64(len(got)) - 2 - r.Outcomes[OK]; len(runs) != 3 || unanswered < 0 || unanswered > r.Outcomes[unfinishedAtEnd] {
 			t.Errorf("%d different requests of %d, of %d runs", len(got)-2, r.Outcomes[OK], len(runs)-2)
 		}
 	})

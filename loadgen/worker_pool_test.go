@@ -111,7 +111,7 @@ func TestWorkerPoolGrace(t *testing.T) {
 			time.Sleep(1500 * time.Millisecond)
 			return outcomeOK, nil
 		})
-		if result.Outcomes[OK] != 5 || result.Outcomes[Unfinished] != 5 || time.Since(began) != 3*time.Second || !result.Complete {
+		if result.Outcomes[OK] != 5 || result.Outcomes[unfinishedAtEnd] != 5 || time.Since(began) != 3*time.Second || !result.Complete {
 			t.Errorf("outcomes %v after %v", result.Outcomes, time.Since(began))
 		}
 	})
@@ -167,7 +167,7 @@ func TestWorkerPoolInterruptedDrain(t *testing.T) {
 					return 0, context.Cause(ctx)
 				})
 				took, planned := time.Since(began), int64(min(tt.after, 5*time.Second)/(100*time.Millisecond))
-				if took != tt.want || result.Complete || result.Outcomes[Unfinished] != result.Hits || result.Hits < planned {
+				if took != tt.want || result.Complete || result.Outcomes[unfinishedAtEnd] != result.Hits || result.Hits < planned {
 					t.Errorf("took %v, want %v; complete %v, outcomes %v of %d requests", took, tt.want, result.Complete, result.Outcomes, result.Hits)
 				}
 				if p50, _ := result.Response.Quantile(0.5); !p50.AtLeast {
@@ -190,7 +190,7 @@ func TestWorkerPoolSharesRoom(t *testing.T) {
 			<-ctx.Done()
 			return 0, context.Cause(ctx)
 		})
-		if result.Outcomes[Unfinished] != 7 || result.Outcomes[Dropped] != 93 || result.MaxInFlight != 7 {
+		if result.Outcomes[unfinishedAtEnd] != 7 || result.Outcomes[droppedAtCap] != 93 || result.MaxInFlight != 7 {
 			t.Errorf("outcomes %v, at most %d in flight", result.Outcomes, result.MaxInFlight)
 		}
 		for i := range inFlight {
@@ -216,7 +216,7 @@ func TestWorkerPoolClosedLoop(t *testing.T) {
 			}
 			return outcomeOK, nil
 		})
-		if result.Hits != 90 || result.Outcomes[Protocol] != 9 || result.Errors[Protocol] != "broken" {
+		if result.Hits != 90 || result.Outcomes[invalidReply] != 9 || result.Errors[invalidReply] != "broken" {
 			t.Errorf("outcomes %v of %d requests, errors %v", result.Outcomes, result.Hits, result.Errors)
 		}
 	})

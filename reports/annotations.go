@@ -69,7 +69,7 @@ func GitHubAnnotations(w io.Writer, r Run, file string) error {
 		if file != "" {
 			where = "file=" + property(file) + ","
 		}
-		fmt.Fprintf(&b, "::%s %stitle=%s::%s\n", n.level, where, property(n.title), commandEscapes.Replace(Clean(n.text)))
+		fmt.Fprintf(&b, "::%s %stitle=%s::%s\n", n.level, where, property(n.title), commandEscapes.Replace(clean(n.text)))
 	}
 	return write(w, b.String())
 }
@@ -78,7 +78,7 @@ func GitHubAnnotations(w io.Writer, r Run, file string) error {
 var commandEscapes = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A")
 
 func property(text string) string {
-	return strings.NewReplacer(":", "%3A", ",", "%2C").Replace(commandEscapes.Replace(Clean(text)))
+	return strings.NewReplacer(":", "%3A", ",", "%2C").Replace(commandEscapes.Replace(clean(text)))
 }
 
 // GitHubSummary writes the Markdown of a run, or one line if it does not fit. held is the size of the step summary so
@@ -110,7 +110,7 @@ func GitLabAnnotations(w io.Writer, r Run, link string) error {
 	}
 	entries := []entry{}
 	if link != "" {
-		entries = append(entries, entry{external{"Plimsoll: " + Clean(headline(r)), link}})
+		entries = append(entries, entry{external{"Plimsoll: " + clean(headline(r)), link}})
 	}
 	return indented(w, map[string][]entry{"plimsoll": entries})
 }

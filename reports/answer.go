@@ -38,8 +38,8 @@ type Answer struct {
 	kept bool
 }
 
-// Answers returns CPU request and limit, then memory request and limit, of each container in the order of the goal.
-func Answers(r Run) []Answer {
+// answersOf returns CPU request and limit, then memory request and limit, of each container in the order of the goal.
+func answersOf(r Run) []Answer {
 	result, _ := r.ended()
 	var all []Answer
 	for _, before := range r.Goal.Before {
@@ -95,7 +95,7 @@ func evidence(result trial.Result, l trial.Limit) trial.Evidence {
 // evidenceTable has the limits that were searched; no rows if the search found nothing.
 func evidenceTable(r Run) document.Table {
 	t := document.Table{Head: []string{"Limit", "Need", "New vs. now", "Failed at"}, Amounts: true, Words: []int{3}}
-	for _, a := range Answers(r) {
+	for _, a := range answersOf(r) {
 		if a.Recommended == nil || !a.Searched {
 			continue
 		}
@@ -103,7 +103,7 @@ func evidenceTable(r Run) document.Table {
 		if a.Need != nil {
 			need = a.Resource.Text(*a.Need)
 		}
-		t.Add(Clean(a.Container)+" "+a.name(), need, a.change(), a.failed())
+		t.Add(clean(a.Container)+" "+a.name(), need, a.change(), a.failed())
 		if b := a.worst(); b != nil {
 			t.Rows[len(t.Rows)-1][3] += fmt.Sprintf(" (trial %d)", b.Trial)
 			t.Link(3, fmt.Sprintf("#trial-%d", b.Trial))
@@ -113,7 +113,7 @@ func evidenceTable(r Run) document.Table {
 }
 
 // name is like "CPU request".
-func (a Answer) name() string { return Clean(a.Resource.Name()) + " " + a.Setting }
+func (a Answer) name() string { return clean(a.Resource.Name()) + " " + a.Setting }
 
 // change is "−75%", "+20%" or "same"; empty if there is nothing to compare.
 func (a Answer) change() string {

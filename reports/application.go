@@ -80,7 +80,7 @@ func addApplication(d *document.Document, r Run) {
 		d.Facts = append(d.Facts, fmt.Sprintf("The copies got %s of the stated load, so that each copied Pod worked as hard as a live Pod.", units.Percent(a.Share)))
 	}
 	if names := trial.Unreached(r.Trials); len(names) > 0 {
-		d.Facts = append(d.Facts, fmt.Sprintf("Not tested, because the load hardly reached them: %s. Add requests that do.", Clean(strings.Join(names, ", "))))
+		d.Facts = append(d.Facts, fmt.Sprintf("Not tested, because the load hardly reached them: %s. Add requests that do.", clean(strings.Join(names, ", "))))
 	}
 	if _, why := bottleneck(r); why != "" {
 		d.Facts = append(d.Facts, why)
@@ -102,7 +102,7 @@ func workloadsTable(r Run, parts []Run) document.Table {
 	}
 	for _, part := range parts {
 		result, _ := part.ended()
-		row := []string{Clean(part.File.Workload.Name), fmt.Sprint(part.Goal.Pods)}
+		row := []string{clean(part.File.Workload.Name), fmt.Sprint(part.Goal.Pods)}
 		for _, resource := range []trial.Resource{trial.CPU, trial.Memory} {
 			row = append(row, changeOfSum(part.Goal.Before, result.Settings, resource, true), changeOfSum(part.Goal.Before, result.Settings, resource, false))
 		}
@@ -112,7 +112,7 @@ func workloadsTable(r Run, parts []Run) document.Table {
 		} else if s.Before.Month != nil && s.After.Month != nil {
 			saves = signedMoney(new(*s.Before.Month-*s.After.Month), r.Goal.Tuning.Prices)
 		}
-		t.Add(append(row, Clean(saves))...)
+		t.Add(append(row, clean(saves))...)
 	}
 	return t
 }
@@ -145,7 +145,7 @@ func totalCost(r Run) (total savingField) {
 	for _, part := range r.Parts() {
 		s := priced(part)
 		if s.Before.Month == nil || s.After.Month == nil {
-			unknown = append(unknown, Clean(part.File.Workload.Name))
+			unknown = append(unknown, clean(part.File.Workload.Name))
 			continue
 		}
 		total.Replicas, total.ReplicasBefore = total.Replicas+s.Replicas, total.ReplicasBefore+s.ReplicasBefore
@@ -183,7 +183,7 @@ func bottleneck(r Run) (name, why string) {
 			}
 			if c.CPU != nil && *c.CPU/limit > most && !trial.IsUnreached(r.Trials, w.Name) {
 				most, name = *c.CPU/limit, w.Name
-				why = fmt.Sprintf("The bottleneck is %s: it uses %s of %s, more than any other workload.", Clean(name), units.Percent(most), of)
+				why = fmt.Sprintf("The bottleneck is %s: it uses %s of %s, more than any other workload.", clean(name), units.Percent(most), of)
 			}
 		}
 	}
@@ -195,7 +195,7 @@ func partsText(a *trial.Application, s trial.Step) string {
 	var changes []string
 	for i, p := range s.Parts {
 		if c := p.Change; c != nil && a != nil && i < len(a.Workloads) {
-			changes = append(changes, Clean(fmt.Sprintf("%s %s %s", a.Workloads[i].Name, c.Resource.Name(), c.Resource.Text(c.To))))
+			changes = append(changes, clean(fmt.Sprintf("%s %s %s", a.Workloads[i].Name, c.Resource.Name(), c.Resource.Text(c.To))))
 		}
 	}
 	if len(changes) > 1 {

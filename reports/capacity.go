@@ -113,7 +113,7 @@ func startsText(s capacity.Starts, fit *autoscaling.Combination) string {
 
 func withSettings(all trial.Settings) string {
 	parts := lists.Map(all, func(s trial.ContainerSettings) string {
-		return fmt.Sprintf("%s %s and %s", Clean(s.Container), trial.CPU.Text(int64(s.CPULimit)), trial.Memory.Text(int64(s.MemoryLimit)))
+		return fmt.Sprintf("%s %s and %s", clean(s.Container), trial.CPU.Text(int64(s.CPULimit)), trial.Memory.Text(int64(s.MemoryLimit)))
 	})
 	if len(parts) == 0 {
 		return ""

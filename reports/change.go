@@ -71,7 +71,7 @@ func addChange(d *document.Document, r Run) {
 	}
 	if len(change.ChangedKeys) > 0 {
 		d.Warn("the scenario file differs from that of the base version in " +
-			Clean(units.FirstOf(change.ChangedKeys, 10)) + "; make sure that the test has not become weaker")
+			clean(units.FirstOf(change.ChangedKeys, 10)) + "; make sure that the test has not become weaker")
 	}
 	if change.WhyAlone != "" {
 		d.Warn("this version was judged alone, because the base version could not be measured: " + change.WhyAlone)
@@ -85,7 +85,7 @@ func addChange(d *document.Document, r Run) {
 	if change.DiffFile != "" {
 		d.Why = append(d.Why, "It has passed with "+raisedValues(r.Goal.Before, change.Values)+".",
 			fmt.Sprintf("These values are in %s. The check and the search for them took %s.",
-				Clean(change.DiffFile), units.Time(r.elapsed()+change.SearchTime)))
+				clean(change.DiffFile), units.Time(r.elapsed()+change.SearchTime)))
 	}
 	if change.Diff != "" {
 		diff := document.Code{Label: "The diff", Text: change.Diff}
@@ -102,7 +102,7 @@ func raisedValues(today, found trial.Settings) string {
 			add := func(setting string, was, is int64) {
 				if is != was {
 					all = append(all, fmt.Sprintf("a %s %s of %s for %s", resource.Name(), setting, resource.Text(is),
-						Clean(s.Container)))
+						clean(s.Container)))
 				}
 			}
 			add("request", today.Request(l), found.Request(l))

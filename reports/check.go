@@ -24,7 +24,7 @@ var checked = map[trial.Judgement]string{
 
 // finding is like "regression: p99 response time 18% worse … (trials 1–4)".
 func finding(f baseline.Finding) string {
-	return fmt.Sprintf("%s: %s (%s)", f.Rule, Clean(f.Text), trialsText(f.Trials))
+	return fmt.Sprintf("%s: %s (%s)", f.Rule, clean(f.Text), trialsText(f.Trials))
 }
 
 // Next is what to do after the first answer about a workload.
@@ -52,7 +52,7 @@ func addCheck(d *document.Document, r Run) {
 		case f.Rule == baseline.Regression, f.Error && i == 0: // the table or the verdict has it
 		case leaks && f.Text == leak.String(): // so has the line on the leak
 		case f.Shared:
-			d.Facts = append(d.Facts, "The base version has this risk too: "+Clean(f.Text)+".")
+			d.Facts = append(d.Facts, "The base version has this risk too: "+clean(f.Text)+".")
 		case f.Error:
 			d.Warnings = append(d.Warnings, document.Warning{Level: document.Error, Text: f.Text})
 		case f.Rule == baseline.Growth:
@@ -153,10 +153,10 @@ func usageTable(r Run) (t document.Table, guessed string) {
 			if math.IsNaN(x.used) && x.Resource == trial.Memory && wasOOMKilled(r, s.Container) {
 				used = "all of its limit"
 			}
-			t.Add([]string{Clean(x.owner), x.Name(), x.Text(request), x.Text(r.Goal.Before.Limit(l)), used, share, found}[:len(t.Head)]...)
+			t.Add([]string{clean(x.owner), x.Name(), x.Text(request), x.Text(r.Goal.Before.Limit(l)), used, share, found}[:len(t.Head)]...)
 		}
 		if len(requests) > 0 && guesses {
-			guessed += fmt.Sprintf("resources: # %s\n  requests: {%s}\n", Clean(s.Container), strings.Join(requests, ", "))
+			guessed += fmt.Sprintf("resources: # %s\n  requests: {%s}\n", clean(s.Container), strings.Join(requests, ", "))
 		}
 	}
 	return t, guessed

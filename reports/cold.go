@@ -13,7 +13,7 @@ func coldLines(r Run) (all []string) {
 		if c.Boost == nil {
 			continue
 		}
-		all = append(all, sentence(Clean(c.String())))
+		all = append(all, sentence(clean(c.String())))
 		if c.WarmRequest > 0 {
 			all = append(all, boostSaving(r, c))
 			continue

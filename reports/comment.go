@@ -128,9 +128,9 @@ func commentTable(r Run) document.Table {
 	}
 	add := func(name, before, after, change string) {
 		if isCompared {
-			t.Add(Clean(name), before, after, change)
+			t.Add(clean(name), before, after, change)
 		} else {
-			t.Add(Clean(name), after)
+			t.Add(clean(name), after)
 		}
 	}
 	for _, d := range shownInComment(r, all) {

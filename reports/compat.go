@@ -70,20 +70,20 @@ func uncheckedLines(r autoscaling.Report) []string {
 		if len(kinds[why]) > 0 {
 			line += strings.Join(kinds[why], ", ") + ": "
 		}
-		lines = append(lines, line+Clean(why)+")")
+		lines = append(lines, line+clean(why)+")")
 	}
 	return lines
 }
 
 func combinationLine(k autoscaling.Combination) string {
-	text := fmt.Sprintf("one Pod handles %s (%s)", units.Rate(k.Limit), Clean(k.From))
+	text := fmt.Sprintf("one Pod handles %s (%s)", units.Rate(k.Limit), clean(k.From))
 	if k.OnQuery == nil && k.OnHits == nil { // nothing can scale a DaemonSet
 		return text
 	}
 	if k.OnHits == nil {
 		return text + fmt.Sprintf("; suggested: a ScaledObject on the request rate, at %s per Pod, %d to %d replicas", units.Number(k.Target), k.Min, k.Max)
 	}
-	return text + fmt.Sprintf("; suggested: an HPA on %s at %s per Pod, %d to %d replicas", Clean(k.Metric), units.Number(k.Target), k.Min, k.Max)
+	return text + fmt.Sprintf("; suggested: an HPA on %s at %s per Pod, %d to %d replicas", clean(k.Metric), units.Number(k.Target), k.Min, k.Max)
 }
 
 // combinationNotes has the replicas for each load, then notes on predictive scaling and the VPA.
@@ -104,9 +104,9 @@ func combinationNotes(k autoscaling.Combination) []string {
 	return all
 }
 
-// PatchCommand is the kubectl command that applies a patch saved as file. Users paste it, so it is empty if a name has
+// patchCommand is the kubectl command that applies a patch saved as file. Users paste it, so it is empty if a name has
 // control characters.
-func PatchCommand(m autoscaling.Patch, file string) string {
+func patchCommand(m autoscaling.Patch, file string) string {
 	target := strings.ToLower(m.Object.Kind) + " " + shell.Word(m.Object.Name)
 	if m.Object.Namespace != "" {
 		target += " -n " + shell.Word(m.Object.Namespace)
@@ -134,7 +134,7 @@ func WithCommand(m autoscaling.Patch) string {
 	if m.How == autoscaling.Create {
 		return m.YAML
 	}
-	return "# " + PatchCommand(m, "patch.yaml") + "\n" + m.YAML
+	return "# " + patchCommand(m, "patch.yaml") + "\n" + m.YAML
 }
 
 // contextFlag begins with a space, and is empty if no context is known.

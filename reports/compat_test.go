@@ -84,7 +84,7 @@ func TestCompatJSON(t *testing.T) {
 	if err := json.Unmarshal(b.Bytes(), &got); err != nil {
 		t.Fatal(err)
 	}
-	if got.Compat.SchemaVersion != FindingsVersion || len(got.Compat.Findings) == 0 || got.Compat.Combination == nil || len(got.Compat.Coexistence.Checks) != 6 {
+	if got.Compat.SchemaVersion != findingsVersion || len(got.Compat.Findings) == 0 || got.Compat.Combination == nil || len(got.Compat.Coexistence.Checks) != 6 {
 		t.Errorf("%+v", got.Compat)
 	}
 }

@@ -14,7 +14,7 @@ import (
 // CSV writes the answer for a spreadsheet, in millicores and bytes. The column "derived" has the recommended value.
 func CSV(w io.Writer, r Run) error {
 	rows := [][]string{{"container", "setting", "before", "derived", "evidence", "failed_just_below"}}
-	for _, a := range Answers(r) {
+	for _, a := range answersOf(r) {
 		recommended, trials, below := "", "no trial", ""
 		if a.Recommended != nil {
 			recommended = strconv.FormatInt(*a.Recommended, 10)
@@ -34,7 +34,7 @@ func CSV(w io.Writer, r Run) error {
 
 // cell puts a ' before text that a spreadsheet would run as a formula.
 func cell(text string) string {
-	if text = Clean(text); strings.IndexAny(text, "'=+-@") == 0 {
+	if text = clean(text); strings.IndexAny(text, "'=+-@") == 0 {
 		return "'" + text
 	}
 	return text

@@ -32,7 +32,7 @@ func differenceTable(all []baseline.Difference, whole bool) document.Table {
 	}
 	for _, d := range all {
 		before, after := d.Means()
-		t.Add([]string{Clean(d.Name()), before, after, differenceChange(d), d.NoiseText(), pText(d.P), fmt.Sprintf("%d+%d", d.BeforeTrials, d.AfterTrials)}[:len(t.Head)]...)
+		t.Add([]string{clean(d.Name()), before, after, differenceChange(d), d.NoiseText(), pText(d.P), fmt.Sprintf("%d+%d", d.BeforeTrials, d.AfterTrials)}[:len(t.Head)]...)
 		switch {
 		case d.Worse:
 			t.Mark(3, document.Bad)

@@ -41,7 +41,7 @@ func Compose(w io.Writer, r Run) error {
 		}
 	}
 	if len(all) == 0 {
-		return ErrNothingFound
+		return errNothingFound
 	}
 	return writePatch(w, r, map[string]any{"services": all})
 }
@@ -93,7 +93,7 @@ func addDocker(d *document.Document, r Run) {
 func emulationCaveat(r Run) caveat {
 	names := r.File.Workload.Emulated
 	return caveat{"only under emulation", fmt.Sprintf("These values do not carry over to a cluster: the engine emulated %s (%s). Test an image for %s.",
-		units.Count(len(names), "container"), Clean(strings.Join(names, ", ")), r.Machine.Arch)}
+		units.Count(len(names), "container"), clean(strings.Join(names, ", ")), r.Machine.Arch)}
 }
 
 func useFromEngine(r Run) []document.Step {

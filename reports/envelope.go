@@ -99,7 +99,7 @@ func choicesTable(e envelope.Envelope, limits bool) document.Table {
 			price = money(*c.Price, e.Prices)
 		}
 		if c.Capacity != nil {
-			handles, evidence, bottleneck = rateAtLeast(*c.Capacity, c.Cause), knownBy(c.Measured), Clean(c.Text())
+			handles, evidence, bottleneck = rateAtLeast(*c.Capacity, c.Cause), knownBy(c.Measured), clean(c.Text())
 		}
 		if soaked {
 			evidence = "soak passed"
@@ -174,7 +174,7 @@ func ceilingText(e envelope.Envelope) string {
 	if c := e.Ceiling; c != nil {
 		blame := "they share something that could not be seen, such as a lock in a database, or a disk"
 		if c.Who != "" {
-			blame = "they wait for " + Clean(c.Who)
+			blame = "they wait for " + clean(c.Who)
 		}
 		return fmt.Sprintf("Above %s more Pods do not help: %s.", units.Rate(c.Hits), blame)
 	}
@@ -282,7 +282,7 @@ func pointsGrid(e envelope.Envelope, points []envelope.Point, one *envelope.Poin
 		if p.Memory != nil {
 			memory = units.Memory(*p.Memory)
 		}
-		g.Rows = append(g.Rows, []string{p.Shape.String(), passed, failed, share, memory, Clean(p.Text())})
+		g.Rows = append(g.Rows, []string{p.Shape.String(), passed, failed, share, memory, clean(p.Text())})
 	}
 	return g
 }

@@ -27,7 +27,7 @@ func FindingsWide(w io.Writer, all []Compat, style Style) error {
 	return writeFindings(w, all, func(c Compat) string {
 		t := document.Table{Head: []string{"Severity", "Rule", "Object", "Field", "Value", "Why", "Fix"}}
 		for _, f := range c.Findings {
-			t.Add(string(f.Severity), f.Rule, Clean(f.Object.String()), Clean(f.Field), Clean(f.Value), Clean(f.Why), Clean(f.Fix))
+			t.Add(string(f.Severity), f.Rule, clean(f.Object.String()), clean(f.Field), clean(f.Value), clean(f.Why), clean(f.Fix))
 		}
 		d := compatDocument(c)
 		d.Tables, d.Warnings = []document.Table{t}, nil
@@ -128,8 +128,8 @@ func patchCodes(c Compat) (all []document.Code) {
 			return
 		}
 		seen[*p] = true
-		command := PatchCommand(*p, fmt.Sprintf("fix-%d.yaml", len(all)+1))
-		all = append(all, document.Code{Label: label, Text: "# " + Clean(command) + "\n" + p.YAML})
+		command := patchCommand(*p, fmt.Sprintf("fix-%d.yaml", len(all)+1))
+		all = append(all, document.Code{Label: label, Text: "# " + clean(command) + "\n" + p.YAML})
 	}
 	for _, f := range c.Findings {
 		add(f.Rule+": "+f.Fix, f.Patch)

@@ -152,7 +152,7 @@ type FleetContainer struct {
 
 // Workload is like "shop deployment/web".
 func (r FleetRow) Workload() string {
-	return strings.TrimSpace(Clean(fmt.Sprintf("%s %s/%s", r.Namespace, strings.ToLower(r.Kind), r.Name)))
+	return strings.TrimSpace(clean(fmt.Sprintf("%s %s/%s", r.Namespace, strings.ToLower(r.Kind), r.Name)))
 }
 
 // SetScanned takes over what a scan found of the workload. Prices must be set.

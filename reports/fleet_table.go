@@ -84,14 +84,14 @@ func fleetTable(f Fleet) document.Table {
 		if !slices.ContainsFunc(r.Containers, func(c FleetContainer) bool { return c.Tested != nil }) {
 			tested = nil
 		}
-		saving, result := Clean(signedMoney(r.Saving, r.Prices)), f.word(r.State)
+		saving, result := clean(signedMoney(r.Saving, r.Prices)), f.word(r.State)
 		if p := r.Untested(); p != nil {
 			tested, saving, result = r.withInjected(p.Settings()), savingText(*p), result+"; New is from production"
 		}
 		t.Add(r.Workload(), fmt.Sprint(r.Replicas), podRequests(requested),
 			podSum(r, func(c FleetContainer) (*scenarios.MilliCPU, *scenarios.Bytes) { return c.UsedCPU, c.UsedMemory }),
 			podSum(r, func(c FleetContainer) (*scenarios.MilliCPU, *scenarios.Bytes) { return c.VPACPU, c.VPAMemory }),
-			podRequests(tested), Clean(signedMoney(r.Spare, r.Prices)), saving, result)
+			podRequests(tested), clean(signedMoney(r.Spare, r.Prices)), saving, result)
 		if t.Mark(len(t.Head)-1, r.State.tone()); r.Reported {
 			t.Link(0, "./"+r.Runs+"/report.html")
 		}
@@ -180,7 +180,7 @@ func signedMoney(amount *float64, p scenarios.Prices) string {
 func (f Fleet) word(s FleetState) string {
 	switch {
 	case s != FleetPassed:
-		return Clean(strings.ReplaceAll(string(s), "_", " "))
+		return clean(strings.ReplaceAll(string(s), "_", " "))
 	case f.Command == "tune":
 		return "confirmed"
 	}
@@ -226,7 +226,7 @@ func fleetReasons(f Fleet) []string {
 	var all []string
 	for _, r := range f.Rows {
 		if r.State != FleetPassed || !r.Done {
-			all = append(all, fmt.Sprintf("%s: %s: %s", r.Workload(), f.word(r.State), Clean(strings.Join(strings.Fields(r.Why), " "))))
+			all = append(all, fmt.Sprintf("%s: %s: %s", r.Workload(), f.word(r.State), clean(strings.Join(strings.Fields(r.Why), " "))))
 		}
 	}
 	return all
@@ -257,7 +257,7 @@ func FleetHTML(w io.Writer, f Fleet) error {
 	for _, r := range f.Rows {
 		row := newTeamRow(r.proposal())
 		if r.State != FleetPassed || !r.Done {
-			row.Notes = lists.AppendNew(row.Notes, sentence(Clean(f.word(r.State)+": "+r.Why)))
+			row.Notes = lists.AppendNew(row.Notes, sentence(clean(f.word(r.State)+": "+r.Why)))
 		}
 		if r.Reported {
 			row.Report = "./" + r.Runs + "/report.html"

@@ -118,7 +118,7 @@ func (m *callMap) place(calls []trial.Call) {
 	}
 	rows := map[int]int{}
 	for _, b := range placed {
-		b.X, b.Y, b.Label = 2+b.column*(boxWidth+boxGapX), 2+rows[b.column]*(boxHeight+boxGapY), ansi.Truncate(Clean(b.Name), boxLabel, "…")
+		b.X, b.Y, b.Label = 2+b.column*(boxWidth+boxGapX), 2+rows[b.column]*(boxHeight+boxGapY), ansi.Truncate(clean(b.Name), boxLabel, "…")
 		m.Width, m.Height = max(m.Width, b.X+boxWidth+boxGapX), max(m.Height, b.Y+boxHeight+boxGapY)
 		rows[b.column]++
 	}

@@ -50,7 +50,7 @@ func newCompatView(c *Compat) *compatView {
 	for _, f := range c.Findings {
 		v.Findings = append(v.Findings, compatFinding{
 			Rule: f.Rule, Page: f.Page(), Severity: string(f.Severity), Tone: map[autoscaling.Severity]string{autoscaling.Error: "bad", autoscaling.Warning: "doubt"}[f.Severity],
-			Object: Clean(f.Object.String()), Field: Clean(f.Field), Value: Clean(f.Value), Why: Clean(f.Why), Fix: Clean(f.Fix), Patch: copied(f.Patch),
+			Object: clean(f.Object.String()), Field: clean(f.Field), Value: clean(f.Value), Why: clean(f.Why), Fix: clean(f.Fix), Patch: copied(f.Patch),
 		})
 	}
 	if k := c.Combination; k != nil {
@@ -71,7 +71,7 @@ func copied(m *autoscaling.Patch) *copyable {
 	if m == nil {
 		return nil
 	}
-	return &copyable{Clean(m.Object.String()), WithCommand(*m)}
+	return &copyable{clean(m.Object.String()), WithCommand(*m)}
 }
 
 // besideData has the charts of the trial beside autoscalers. Columns have one value per T.
@@ -96,7 +96,7 @@ type requestData struct {
 
 // TogetherLine is the verdict on the trial beside autoscalers, with the deciding check.
 func TogetherLine(x autoscaling.Coexistence, style Style) string {
-	return fmt.Sprintf("with its autoscalers: %s: %s", style.apply(roleOf(x.Judgement), judgement(x.Judgement)), Clean(decidingCheck(x)))
+	return fmt.Sprintf("with its autoscalers: %s: %s", style.apply(roleOf(x.Judgement), judgement(x.Judgement)), clean(decidingCheck(x)))
 }
 
 // decidingCheck is the reason of the first check with the same judgement as the whole.
@@ -109,7 +109,7 @@ func (v *compatView) addTrial(x autoscaling.Coexistence) {
 	v.Together, v.Tone = judgement(x.Judgement), tone(x.Judgement)
 	v.Checks.Head = []string{"Check", "Verdict", "Why"}
 	for _, check := range x.Checks {
-		v.Checks.Rows = append(v.Checks.Rows, []string{check.Name, judgement(check.Judgement), Clean(check.Why)})
+		v.Checks.Rows = append(v.Checks.Rows, []string{check.Name, judgement(check.Judgement), clean(check.Why)})
 	}
 	for i := range x.Trajectory.Suggested {
 		v.InForce = append(v.InForce, *copied(&x.Trajectory.Suggested[i]))
@@ -148,7 +148,7 @@ func requestFigure(t autoscaling.Trajectory, c trial.ContainerSettings, r trial.
 	if want == 0 {
 		return f, d, false
 	}
-	name := Clean(c.Container) + " " + string(r) + " request"
+	name := clean(c.Container) + " " + string(r) + " request"
 	d = requestData{Unit: map[trial.Resource]string{trial.CPU: "m", trial.Memory: "Mi"}[r], Recommended: inChartUnit(r, want)}
 	f = figure{Kind: "beside-request", Key: fmt.Sprint(index), Title: name + " of its Pods", Table: document.Table{Head: []string{"Time", "Least", "Most", "Recommended"}}}
 	lowest, highest := int64(math.MaxInt64), int64(-1)
@@ -198,7 +198,7 @@ func changing(rows [][]string, from int) [][]string {
 func checkNamed(x autoscaling.Coexistence, name string) string {
 	for _, c := range x.Checks {
 		if c.Name == name && c.Why != "" {
-			return sentence(Clean(c.Why))
+			return sentence(clean(c.Why))
 		}
 	}
 	return ""
@@ -209,7 +209,7 @@ func carriedText(pods []autoscaling.PodSettings) string {
 	var all []string
 	for _, p := range pods {
 		for _, c := range p.Settings {
-			text := Clean(c.Container) + " " + trial.CPU.Text(int64(c.CPURequest)) + " " + trial.Memory.Text(int64(c.MemoryRequest))
+			text := clean(c.Container) + " " + trial.CPU.Text(int64(c.CPURequest)) + " " + trial.Memory.Text(int64(c.MemoryRequest))
 			all = lists.AppendNew(all, text)
 		}
 	}

@@ -132,7 +132,7 @@ func newTrialData(r Run, t trial.Trial) trialData {
 	}
 	d.Bounds = responseBounds(r, t.Step.Scenario)
 	for _, k := range o.Kills {
-		d.Kills = append(d.Kills, killData{k.At.Seconds(), Clean(k.Container), k.Replica,
+		d.Kills = append(d.Kills, killData{k.At.Seconds(), clean(k.Container), k.Replica,
 			k.Kind == trial.OOMKill || k.Kind == trial.OOMAtStart || k.Kind == trial.OOMChild, named(kills, k.Kind)})
 	}
 	for _, g := range t.Verdict.Growth {
@@ -187,7 +187,7 @@ func newContainerSeries(c trial.ContainerUse, index int, seconds []trial.Second)
 		return all
 	}
 	return containerSeries{
-		Name: Clean(c.Container), Replica: c.Replica, CPULimit: float64(c.CPULimit), MemoryLimit: float64(c.MemoryLimit) / float64(scenarios.MiB),
+		Name: clean(c.Container), Replica: c.Replica, CPULimit: float64(c.CPULimit), MemoryLimit: float64(c.MemoryLimit) / float64(scenarios.MiB),
 		CPU:       pick(func(s trial.ContainerSecond) float64 { return scaled(s.CPU, 1000) }),
 		Throttled: pick(func(s trial.ContainerSecond) float64 { return scaled(s.Throttled, 100) }),
 		Memory:    pick(func(s trial.ContainerSecond) float64 { return scaled(s.Memory, 1/float64(scenarios.MiB)) }),

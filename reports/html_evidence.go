@@ -31,5 +31,5 @@ func measuredBesideSLOs(r Run) string {
 	if len(times) == 0 {
 		times = []string{"p99 " + units.Time(p99.Time) + " (no SLO)"}
 	}
-	return fmt.Sprintf("Trial %d measured %s.", t.Number, Clean(strings.Join(append(times, others...), ", ")))
+	return fmt.Sprintf("Trial %d measured %s.", t.Number, clean(strings.Join(append(times, others...), ", ")))
 }

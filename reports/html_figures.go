@@ -37,9 +37,9 @@ func trialFigures(r Run, t trial.Trial) []figure {
 			of = fmt.Sprintf(", %d of %d replicas", len(few), n)
 		}
 		all = append(all,
-			figure{Kind: "cpu", Key: Clean(c.Container), Title: c.Container + ": CPU against its limit" + of, Sentence: cpuSentence(o, c.Container) + growthSentence(t.Verdict, metric.CPUUse, c.Container),
+			figure{Kind: "cpu", Key: clean(c.Container), Title: c.Container + ": CPU against its limit" + of, Sentence: cpuSentence(o, c.Container) + growthSentence(t.Verdict, metric.CPUUse, c.Container),
 				Table: containerTable(o, c.Container, "CPU", cpuCell)},
-			figure{Kind: "memory", Key: Clean(c.Container), Title: c.Container + ": memory against its limit" + of, Sentence: memorySentence(o, c.Container) + growthSentence(t.Verdict, metric.MemoryUse, c.Container),
+			figure{Kind: "memory", Key: clean(c.Container), Title: c.Container + ": memory against its limit" + of, Sentence: memorySentence(o, c.Container) + growthSentence(t.Verdict, metric.MemoryUse, c.Container),
 				Table: containerTable(o, c.Container, "memory", memoryCell)})
 	}
 	return append(all, skewFigures(t)...)
@@ -249,7 +249,7 @@ func newSlopeData(o trial.Observation, g trial.Growth) (s slopeData, ok bool) {
 		return slopeData{}, false
 	}
 	slices.Sort(levels)
-	return slopeData{Clean(g.Container), s.At / float64(len(levels)), levels[len(levels)/2], *g.PerHour / 3600 / float64(scenarios.MiB)}, true
+	return slopeData{clean(g.Container), s.At / float64(len(levels)), levels[len(levels)/2], *g.PerHour / 3600 / float64(scenarios.MiB)}, true
 }
 
 // skewData has each figure of each replica, in percent of the mean over the replicas.
@@ -290,11 +290,11 @@ func replicaFigures(t trial.Trial) []replicaFigure {
 		if len(cpu) < 2 {
 			continue
 		}
-		all = append(all, replicaFigure{Clean(c.Container) + " CPU", cpu, units.Cores})
+		all = append(all, replicaFigure{clean(c.Container) + " CPU", cpu, units.Cores})
 		if c.CPULimit > 0 {
-			all = append(all, replicaFigure{Clean(c.Container) + " throttled", throttled, units.Percent})
+			all = append(all, replicaFigure{clean(c.Container) + " throttled", throttled, units.Percent})
 		}
-		all = append(all, replicaFigure{Clean(c.Container) + " working set", memories, func(b float64) string { return units.Memory(scenarios.Bytes(b)) }})
+		all = append(all, replicaFigure{clean(c.Container) + " working set", memories, func(b float64) string { return units.Memory(scenarios.Bytes(b)) }})
 	}
 	return all
 }

@@ -32,7 +32,7 @@ func HTMLLive(w io.Writer, r Run, now trial.Trial, number int) error {
 	p.Live = &liveView{Page: number, What: what(r.Goal, now.Step), Reason: sentence(now.Step.Reason),
 		Figures: []figure{{Kind: "hits", Title: "Requests per second"}, {Kind: "response", Title: "Response time"}}}
 	for _, c := range now.Step.Settings {
-		name := Clean(c.Container)
+		name := clean(c.Container)
 		p.Live.Figures = append(p.Live.Figures, figure{Kind: "cpu", Key: name, Title: name + ": CPU against its limit"},
 			figure{Kind: "memory", Key: name, Title: name + ": memory against its limit"})
 	}

@@ -48,7 +48,7 @@ type rehearsalData struct {
 
 // ReplayHTML writes the page of a replay, which needs no network.
 func ReplayHTML(w io.Writer, r replay.Result) (err error) {
-	p := replayPage{Title: Clean(r.Workload.String()), Subtitle: "replay", Document: replayDocument(r), Manifest: copied(r.Manifest)}
+	p := replayPage{Title: clean(r.Workload.String()), Subtitle: "replay", Document: replayDocument(r), Manifest: copied(r.Manifest)}
 	d := replayData{Zone: r.History.From.Location().String(), Lines: map[string]rehearsalData{}}
 	for _, m := range r.Present.Timeline {
 		d.T = append(d.T, m.At.Unix())

@@ -40,7 +40,7 @@ func chain(r Run) ([]figure, chainData) {
 		d.Trials = append(d.Trials, t.Number)
 	}
 	var figures []figure
-	for _, a := range Answers(r) {
+	for _, a := range answersOf(r) {
 		if !a.Searched || a.kept && a.worst() == nil || len(r.Trials) == 0 {
 			continue
 		}
@@ -241,7 +241,7 @@ func responseBounds(r Run, scenario string) []boundData {
 	var all []boundData
 	for _, slo := range r.Goal.SLOs[scenario] {
 		if slo.Metric == metric.ResponseTime && slo.Request == "" {
-			all = append(all, boundData{Clean(slo.Text), slo.Time.Seconds() * 1e3})
+			all = append(all, boundData{clean(slo.Text), slo.Time.Seconds() * 1e3})
 		}
 	}
 	return all

@@ -62,16 +62,16 @@ func newTeamRow(p trial.Proposal) teamRow {
 	if p.Missing == "" {
 		row.Values = valuesTable(p)
 	} else {
-		row.Notes = append(row.Notes, sentence(Clean("no values: "+p.Missing)))
+		row.Notes = append(row.Notes, sentence(clean("no values: "+p.Missing)))
 	}
 	for _, warning := range p.Warnings {
-		row.Notes = append(row.Notes, sentence(Clean("warning: "+warning)))
+		row.Notes = append(row.Notes, sentence(clean("warning: "+warning)))
 	}
 	if saves := testSavingText(p); saves != "" {
 		row.Notes = append(row.Notes, "A load test could save "+saves+" more on memory.")
 	}
 	if len(p.Injected) > 0 {
-		row.Notes = append(row.Notes, Clean("Injected, and so without values: "+strings.Join(p.Injected, ", ")+"."))
+		row.Notes = append(row.Notes, clean("Injected, and so without values: "+strings.Join(p.Injected, ", ")+"."))
 	}
 	for _, h := range p.History {
 		row.Charts = append(row.Charts, newHistoryChart(p, h))
@@ -115,7 +115,7 @@ func newHistoryChart(p trial.Proposal, h trial.UsageHistory) historyChart {
 	}
 	chart := historyChart{From: h.End.Add(-time.Duration(len(h.Most)) * h.Step).UTC().Format(time.DateOnly)}
 	chart.To = h.End.UTC().Format(time.DateOnly)
-	chart.Title = Clean(fmt.Sprintf("%s %s: at most %s",
+	chart.Title = clean(fmt.Sprintf("%s %s: at most %s",
 		h.Container, h.Resource.Name(), policy.AmountText(h.Resource, float64(peak))))
 	values := slices.DeleteFunc(slices.Clone(p.Values), func(v trial.ProposedValue) bool {
 		flattens := v.Setting == trial.LimitSetting && v.Resource == trial.CPU && v.New > 2*peak

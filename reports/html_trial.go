@@ -142,7 +142,7 @@ func trialFacts(t trial.Trial) []fact {
 func sources(o trial.Observation) string {
 	var all []string
 	for _, c := range o.Containers {
-		if from := Clean(c.Source); from != "" && !slices.Contains(all, from) {
+		if from := clean(c.Source); from != "" && !slices.Contains(all, from) {
 			all = append(all, from)
 		}
 	}

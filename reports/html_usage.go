@@ -124,7 +124,7 @@ var highest = map[trial.Resource]string{trial.CPU: "Highest sample", trial.Memor
 func usageDrawing(t trial.Trial, l trial.Limit, used []sample, levels []level) drawing {
 	const labelWidth, labelHeight = 160, 14
 	most := slices.MaxFunc(used, func(a, b sample) int { return cmp.Compare(a.used, b.used) }).used
-	d := drawing{Width: 380, Height: 160, figure: figure{Title: Clean(l.Container) + ": " + l.Resource.Name(), Trials: []link{linkTo(t)},
+	d := drawing{Width: 380, Height: 160, figure: figure{Title: clean(l.Container) + ": " + l.Resource.Name(), Trials: []link{linkTo(t)},
 		Sentence: fmt.Sprintf("%s under load: %s. Log scale; trial", highest[l.Resource], usageText(l.Resource, most))}}
 	low, high := max(most, 1), max(most, 1)
 	for _, x := range levels {

@@ -158,7 +158,7 @@ func jobsTable(r ranking.Ranking) document.Table {
 			all = append(all, trial.ContainerSettings{Resources: c.Resources})
 		}
 		cpu, memory := all.Requested()
-		t.Add(workloadName(ranking.Row{Namespace: w.Namespace, Kind: w.Kind, Name: w.Name}), Clean(cmp.Or(w.Schedule, noFigure)),
+		t.Add(workloadName(ranking.Row{Namespace: w.Namespace, Kind: w.Kind, Name: w.Name}), clean(cmp.Or(w.Schedule, noFigure)),
 			trial.CPU.Text(int64(cpu)), trial.Memory.Text(int64(memory)), orUnknown(w.LastRun, units.Startup))
 	}
 	return t

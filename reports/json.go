@@ -13,8 +13,8 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// SchemaVersion is the version of report.json. Within a version, keys are only added.
-const SchemaVersion = 2
+// schemaVersion is the version of report.json. Within a version, keys are only added.
+const schemaVersion = 2
 
 // storedRun is report.json. Names carry their units; null is "not known", never zero.
 type storedRun struct {
@@ -71,8 +71,8 @@ type storedRun struct {
 // JSON writes report.json, as schema.json describes.
 func JSON(w io.Writer, r Run) error {
 	d := storedRun{
-		SchemaVersion: SchemaVersion, Plimsoll: r.Version, RunID: r.RunID, Started: r.Started.UTC(), Elapsed: r.elapsed(),
-		Simulated: r.Simulated, Machine: r.machine(), Production: r.production(), Headline: headline(r), Limits: Answers(r), Check: r.Check, Capacity: r.Capacity,
+		SchemaVersion: schemaVersion, Plimsoll: r.Version, RunID: r.RunID, Started: r.Started.UTC(), Elapsed: r.elapsed(),
+		Simulated: r.Simulated, Machine: r.machine(), Production: r.production(), Headline: headline(r), Limits: answersOf(r), Check: r.Check, Capacity: r.Capacity,
 		Saving: saving(r), Compat: newCompatField(r.Compat), Warnings: warnings(r), Notes: notes(r), File: r.File, Goal: r.Goal, Trials: r.Trials,
 		Origin: r.Origin, Extra: r.Extra, Next: r.Next, TuneCommand: r.TuneCommand,
 		Envelope: r.Envelope, Members: r.Members, Before: r.Before, Retired: r.Retired,

@@ -5,9 +5,9 @@ import (
 	"io"
 )
 
-// FindingsVersion is the version of FindingsJSON and of "compat" in report.json. Within a version, fields are only
+// findingsVersion is the version of FindingsJSON and of "compat" in report.json. Within a version, fields are only
 // added.
-const FindingsVersion = 2
+const findingsVersion = 2
 
 type compatField struct {
 	SchemaVersion int `json:"schema_version"`
@@ -18,7 +18,7 @@ func newCompatField(c *Compat) *compatField {
 	if c == nil {
 		return nil
 	}
-	return &compatField{FindingsVersion, *c}
+	return &compatField{findingsVersion, *c}
 }
 
 type findingsDocument struct {
@@ -31,5 +31,5 @@ func FindingsJSON(w io.Writer, all []Compat) error {
 	e := json.NewEncoder(w)
 	e.SetEscapeHTML(false)
 	e.SetIndent("", "  ")
-	return e.Encode(findingsDocument{FindingsVersion, all})
+	return e.Encode(findingsDocument{findingsVersion, all})
 }

@@ -52,12 +52,12 @@ type problem struct {
 // soak can fail: probing trials are meant to. A check has a case for each rule, each SLO and each figure of the
 // baseline. Unknown values and inconclusive trials are skipped, never passed.
 func JUnit(w io.Writer, r Run) error {
-	name := "plimsoll " + Clean(title(r))
+	name := "plimsoll " + clean(title(r))
 	all := suites{Name: name, Time: seconds(r.elapsed()), Suites: []suite{
 		newSuite(name+" outcome", r, outcomeCases(r)), newSuite(name+" trials", r, trialCases(r)),
 	}}
 	if r.Compat != nil {
-		all.Suites = append(all.Suites, newSuite(name+" compat", r, compatCases("plimsoll."+Clean(title(r))+".compat", *r.Compat)))
+		all.Suites = append(all.Suites, newSuite(name+" compat", r, compatCases("plimsoll."+clean(title(r))+".compat", *r.Compat)))
 	}
 	for _, s := range all.Suites {
 		all.Tests, all.Failures, all.Skipped = all.Tests+s.Tests, all.Failures+s.Failures, all.Skipped+s.Skipped
@@ -86,22 +86,22 @@ func newSuite(name string, r Run, cases []testCase) suite {
 func seconds(d time.Duration) string { return fmt.Sprintf("%.3f", d.Seconds()) }
 
 func outcomeCases(r Run) []testCase {
-	class := "plimsoll." + Clean(title(r))
+	class := "plimsoll." + clean(title(r))
 	result, ended := r.ended()
 	why, kind := result.Why, string(result.Outcome)
 	if r.Check != nil {
 		why, kind = r.Check.Why, failedRule(*r.Check)
 	}
-	outcome := testCase{Class: class, Name: "outcome", Time: seconds(0), Output: Clean(why)}
+	outcome := testCase{Class: class, Name: "outcome", Time: seconds(0), Output: clean(why)}
 	if text := assumed(r); text != "" {
-		outcome.Output += "; " + Clean(text)
+		outcome.Output += "; " + clean(text)
 	}
 	if r.Simulated {
 		outcome.Output = simulatedText + " " + outcome.Output
 	}
 	switch trialsTone(r).String() {
 	case "bad":
-		outcome.Failure = &problem{Message: headline(r), Type: kind, Text: Clean(why)}
+		outcome.Failure = &problem{Message: headline(r), Type: kind, Text: clean(why)}
 	case "doubt":
 		outcome.Skipped = &problem{Message: headline(r)}
 	}
@@ -127,7 +127,7 @@ func outcomeCases(r Run) []testCase {
 // launchCase returns the case that says whether the workload carries its launch. A doubt skips the case.
 func launchCase(class string, verdict trial.Judgement, warnings []string) testCase {
 	c := testCase{Class: class, Name: "launch", Time: seconds(0)}
-	switch p := (&problem{Message: Clean(strings.Join(warnings, "; "))}); {
+	switch p := (&problem{Message: clean(strings.Join(warnings, "; "))}); {
 	case verdict == trial.Fail:
 		c.Failure = p
 	case len(warnings) > 0:
@@ -140,10 +140,10 @@ func launchCase(class string, verdict trial.Judgement, warnings []string) testCa
 func isSLO(m trial.Margin) bool { return m.Met != nil || m.Unknown != "" }
 
 func sloCase(class string, m trial.Margin, tr trial.Trial) testCase {
-	c := testCase{Class: class + ".slo", Name: Clean(m.Name), Time: seconds(tr.Elapsed)}
+	c := testCase{Class: class + ".slo", Name: clean(m.Name), Time: seconds(tr.Elapsed)}
 	switch {
 	case m.Met == nil || m.Value == nil:
-		c.Skipped = &problem{Message: fmt.Sprintf("not known in trial %d: %s", tr.Number, Clean(m.Unknown))}
+		c.Skipped = &problem{Message: fmt.Sprintf("not known in trial %d: %s", tr.Number, clean(m.Unknown))}
 	case *m.Met:
 		c.Output = fmt.Sprintf("%s, allowed %s (trial %d)", m.Text(*m.Value), m.Text(m.Bound), tr.Number)
 	default:
@@ -156,15 +156,15 @@ func trialCases(r Run) []testCase {
 	var cases []testCase
 	for _, t := range r.Trials {
 		name := what(r.Goal, t.Step)
-		c := testCase{Class: "plimsoll." + Clean(title(r)) + ".trials", Name: fmt.Sprintf("trial %d: %s", t.Number, name),
-			Time: seconds(t.Elapsed), Output: judgement(t.Verdict.Judgement) + ": " + Clean(t.Verdict.Why)}
+		c := testCase{Class: "plimsoll." + clean(title(r)) + ".trials", Name: fmt.Sprintf("trial %d: %s", t.Number, name),
+			Time: seconds(t.Elapsed), Output: judgement(t.Verdict.Judgement) + ": " + clean(t.Verdict.Why)}
 		switch {
 		case r.Check != nil && t.Verdict.Judgement == trial.Fail && !slices.Contains(failedTrials(*r.Check), t.Number):
-			c.Skipped = &problem{Message: "failed, and the same again passed: " + Clean(t.Verdict.Why)}
+			c.Skipped = &problem{Message: "failed, and the same again passed: " + clean(t.Verdict.Why)}
 		case t.Verdict.Judgement == trial.Fail && (r.Check != nil || t.Step.Purpose == trial.Confirm):
-			c.Failure = &problem{Message: Clean(t.Verdict.Why), Type: string(t.Verdict.Mode)}
+			c.Failure = &problem{Message: clean(t.Verdict.Why), Type: string(t.Verdict.Mode)}
 		case t.Verdict.Judgement == trial.Inconclusive:
-			c.Skipped = &problem{Message: Clean(t.Verdict.Why)}
+			c.Skipped = &problem{Message: clean(t.Verdict.Why)}
 		}
 		cases = append(cases, c)
 	}

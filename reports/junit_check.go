@@ -54,7 +54,7 @@ func scenarioCases(class, scenario string, trials []trial.Trial, r Run) []testCa
 	var cases []testCase
 	if len(trials) == 0 {
 		for _, slo := range r.Goal.SLOs[scenario] {
-			cases = append(cases, testCase{Class: class + ".slo", Name: Clean(scenario + ": " + slo.Text), Time: seconds(0), Skipped: &problem{Message: "its scenario was not run"}})
+			cases = append(cases, testCase{Class: class + ".slo", Name: clean(scenario + ": " + slo.Text), Time: seconds(0), Skipped: &problem{Message: "its scenario was not run"}})
 		}
 		return cases
 	}
@@ -66,7 +66,7 @@ func scenarioCases(class, scenario string, trials []trial.Trial, r Run) []testCa
 			continue
 		}
 		c := sloCase(class, m, tr)
-		c.Name = Clean(scenario) + ": " + c.Name
+		c.Name = clean(scenario) + ": " + c.Name
 		why := sloDoubt(m, tr, trials)
 		if c.Failure != nil && r.Check.Judgement == trial.Pass {
 			why = "the base version misses it too, or nearly"
@@ -83,7 +83,7 @@ func scenarioCases(class, scenario string, trials []trial.Trial, r Run) []testCa
 // scenario; empty: no doubt.
 func sloDoubt(m trial.Margin, tr trial.Trial, trials []trial.Trial) string {
 	if tr.Verdict.Judgement == trial.Inconclusive {
-		return fmt.Sprintf("trial %d can't be judged: %s", tr.Number, Clean(tr.Verdict.Why))
+		return fmt.Sprintf("trial %d can't be judged: %s", tr.Number, clean(tr.Verdict.Why))
 	}
 	if m.Met == nil || !*m.Met {
 		return "" // not known, or missed in a trial that failed
@@ -112,7 +112,7 @@ func checkCases(class string, c baseline.Check) []testCase {
 		case rule == baseline.Regression && len(c.Differences) == 0:
 			one.Output, one.Skipped = "", &problem{Message: "nothing to compare with"}
 		case c.Judgement == trial.Inconclusive:
-			one.Output, one.Skipped = "", &problem{Message: Clean(c.Why)}
+			one.Output, one.Skipped = "", &problem{Message: clean(c.Why)}
 		}
 		cases = append(cases, one)
 	}
@@ -122,7 +122,7 @@ func checkCases(class string, c baseline.Check) []testCase {
 		}
 		one := testCase{Class: class + ".rule", Name: string(f.Rule), Time: seconds(0), Output: finding(f)}
 		if f.Container != "" {
-			one.Name += ": " + Clean(f.Container)
+			one.Name += ": " + clean(f.Container)
 		}
 		if f.Error {
 			one.Output, one.Failure = "", &problem{Message: finding(f), Type: string(f.Rule)}
@@ -133,9 +133,9 @@ func checkCases(class string, c baseline.Check) []testCase {
 		return f.Rule == baseline.Regression && f.Error
 	})
 	for _, d := range c.Differences {
-		one := testCase{Class: class + ".baseline", Name: Clean(d.ID()), Time: seconds(0), Output: Clean(d.String())}
+		one := testCase{Class: class + ".baseline", Name: clean(d.ID()), Time: seconds(0), Output: clean(d.String())}
 		if d.Worse && failsByChange {
-			one.Output, one.Failure = "", &problem{Message: Clean(d.String()), Type: string(baseline.Regression)}
+			one.Output, one.Failure = "", &problem{Message: clean(d.String()), Type: string(baseline.Regression)}
 		}
 		cases = append(cases, one)
 	}

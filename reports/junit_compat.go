@@ -14,7 +14,7 @@ func compatCases(class string, c Compat) []testCase {
 		t := testCase{Class: class, Name: rule.ID + ": " + rule.Title, Time: seconds(0)}
 		var errors, others, unchecked []string
 		for _, f := range c.Findings {
-			text := Clean(f.Object.String() + ", " + f.Field + ": " + f.Value + ": " + f.Why + "; " + f.Fix)
+			text := clean(f.Object.String() + ", " + f.Field + ": " + f.Value + ": " + f.Why + "; " + f.Fix)
 			switch {
 			case f.Rule != rule.ID:
 			case f.Severity == autoscaling.Error:
@@ -25,7 +25,7 @@ func compatCases(class string, c Compat) []testCase {
 		}
 		for _, u := range c.Unchecked {
 			if u.Rule == rule.ID {
-				unchecked = append(unchecked, Clean(strings.TrimSpace(string(u.Kind)+" "+u.Why)))
+				unchecked = append(unchecked, clean(strings.TrimSpace(string(u.Kind)+" "+u.Why)))
 			}
 		}
 		t.Output = strings.Join(others, "\n")

@@ -44,7 +44,7 @@ func scalingFact(l trial.LaunchResult) string {
 	if len(l.HPA.Unknown) > 0 {
 		text += " or more: " + unknownMetrics(*l.HPA)
 	}
-	return Clean(text + ".")
+	return clean(text + ".")
 }
 
 // mayScaleTooLittle reports whether the metrics that the test knows make the HPA run fewer Pods than the launch needs.
@@ -63,7 +63,7 @@ func capsFact(l trial.LaunchResult) string {
 		isTooLow := slices.ContainsFunc(l.TooLow(), func(low trial.PodCap) bool { return low.Object == c.Object })
 		isHPA := l.HPA != nil && l.HPA.Object == c.Object
 		if !isTooLow && !isHPA {
-			allowing = lists.AppendNew(allowing, Clean(shortKind(c.Object)))
+			allowing = lists.AppendNew(allowing, clean(shortKind(c.Object)))
 		}
 	}
 	var clauses []string

@@ -38,13 +38,13 @@ func leakLine(r Run) string {
 	leak, leaks := test.Leak()
 	switch {
 	case leaks && r.Check.Judgement == trial.Pass: // the check judges no change
-		return Clean("Container " + leak.String() + ". " + leak.Where())
+		return clean("Container " + leak.String() + ". " + leak.Where())
 	case leaks:
-		return Clean(leak.Where())
+		return clean(leak.Where())
 	case test == nil || r.Check.Judgement != trial.Pass:
 		return ""
 	case test.Untested != "":
-		return "Leaks were not tested, because " + Clean(test.Untested) + "."
+		return "Leaks were not tested, because " + clean(test.Untested) + "."
 	}
 	return noLeakLine(r, test)
 }
@@ -80,7 +80,7 @@ func noLeakLine(r Run, test *trial.LeakTest) string {
 func placesTable(leak trial.Leak) document.Table {
 	t := document.Table{Head: []string{"Place", "With each request", "Share"}, Amounts: true}
 	for _, p := range leak.Places[:min(len(leak.Places), 10)] {
-		t.Add(Clean(p.Name), leak.Kind.Text(p.Amount), units.Percent(min(p.Amount/leak.PerHit, 1)))
+		t.Add(clean(p.Name), leak.Kind.Text(p.Amount), units.Percent(min(p.Amount/leak.PerHit, 1)))
 	}
 	return t
 }
@@ -90,7 +90,7 @@ func leakDrawing(r Run, leak trial.Leak) drawing {
 	titles := map[trial.LeakKind]string{trial.HeapLeak: "Live data of the heap", trial.NativeLeak: "Memory",
 		trial.MemoryLeak: "Memory", trial.DescriptorLeak: "Open descriptors", trial.ThreadLeak: "Threads",
 		trial.ConnectionLeak: "Open connections"}
-	d := drawing{Width: 372, Height: 260, figure: figure{Title: titles[leak.Kind] + " of " + Clean(leak.Container)}}
+	d := drawing{Width: 372, Height: 260, figure: figure{Title: titles[leak.Kind] + " of " + clean(leak.Container)}}
 	d.Sentence = "What it held as the traffic went on, in trial"
 	d.Trials = links(r, leak.Trials...)
 	hits, amounts := leak.Readings(slices.Concat(r.Trials, r.Extra))

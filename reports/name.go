@@ -12,7 +12,7 @@ import (
 // Name writes the workload as kubectl -o name does.
 func Name(w io.Writer, r Run) error {
 	workload := r.File.Workload
-	_, err := fmt.Fprintln(w, Clean(cmp.Or(workload.Object, fmt.Sprintf("%s/%s", workload.Kind, workload.Name))))
+	_, err := fmt.Fprintln(w, clean(cmp.Or(workload.Object, fmt.Sprintf("%s/%s", workload.Kind, workload.Name))))
 	return err
 }
 
@@ -30,7 +30,7 @@ func FindingsName(w io.Writer, all []Compat) error {
 	var b strings.Builder
 	for _, c := range all {
 		for _, f := range c.Findings {
-			fmt.Fprintf(&b, "%s %s\n", f.Rule, Clean(strings.ToLower(f.Object.Kind)+"/"+f.Object.Name))
+			fmt.Fprintf(&b, "%s %s\n", f.Rule, clean(strings.ToLower(f.Object.Kind)+"/"+f.Object.Name))
 		}
 	}
 	return write(w, b.String())

@@ -49,7 +49,7 @@ func (m *metrics) search(r Run) {
 		m.family("plimsoll_launch_ready", "", "1 if the launch passed, and nothing keeps its Pods from running.")
 		m.sample("plimsoll_launch_ready", oneIf(len(launchObstacles(r)) == 0))
 	}
-	m.answers(Answers(r), "before", "Requests and limits before the search, the lowest limits that passed, and what is recommended.")
+	m.answers(answersOf(r), "before", "Requests and limits before the search, the lowest limits that passed, and what is recommended.")
 }
 
 type metrics struct {
@@ -130,7 +130,7 @@ func oneIf(set bool) float64 {
 
 // label escapes as OpenMetrics requires.
 func label(value string) string {
-	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`).Replace(Clean(value)) + `"`
+	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`).Replace(clean(value)) + `"`
 }
 
 func (m *metrics) check(r Run) {
@@ -151,7 +151,7 @@ func (m *metrics) check(r Run) {
 		m.sample("plimsoll_check_margin_ratio", *worst.Ratio, "slo", worst.Name, "container", worst.Container)
 	}
 	m.differences(c.Differences)
-	m.answers(Answers(r), "in_force", "Current requests and limits.")
+	m.answers(answersOf(r), "in_force", "Current requests and limits.")
 }
 
 func (m *metrics) differences(all []baseline.Difference) {

@@ -17,8 +17,8 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// ErrNothingFound is returned by Patch, Kubectl, Kustomize and HelmValues if the run recommends nothing.
-var ErrNothingFound = errors.New("this search found no limits, so there is nothing to apply")
+// errNothingFound is returned by Patch, Kubectl, Kustomize and HelmValues if the run recommends nothing.
+var errNothingFound = errors.New("this search found no limits, so there is nothing to apply")
 
 type patched struct {
 	Name      string           `yaml:"name" json:"name"`
@@ -62,7 +62,7 @@ func patchOf(r Run) (containers []patched, body map[string]any, err error) {
 		lists[list], containers = append(lists[list], c), append(containers, c)
 	}
 	if len(containers) == 0 {
-		return nil, nil, ErrNothingFound
+		return nil, nil, errNothingFound
 	}
 	spec := map[string]any{"template": map[string]any{"spec": lists}}
 	if kind, _, _ := objectOf(r); kind == "CronJob" {
@@ -146,8 +146,8 @@ func Kustomize(w io.Writer, r Run) error {
 	return writePatch(w, r, map[string]any{"apiVersion": "kustomize.config.k8s.io/v1alpha1", "kind": "Component", "patches": patches})
 }
 
-// HelmContainer stands for a container's name in the path of Helm values.
-const HelmContainer = "{container}"
+// helmContainer stands for a container's name in the path of Helm values.
+const helmContainer = "{container}"
 
 // HelmValues writes the resources of each container as Helm values at path: keys joined by dots, in which HelmContainer
 // becomes the container's name.
@@ -156,8 +156,8 @@ func HelmValues(w io.Writer, r Run, path string) error {
 	if err != nil {
 		return err
 	}
-	if len(containers) > 1 && !strings.Contains(path, HelmContainer) {
-		return fmt.Errorf("values of %d containers do not fit at %q; put %s into the path", len(containers), path, HelmContainer)
+	if len(containers) > 1 && !strings.Contains(path, helmContainer) {
+		return fmt.Errorf("values of %d containers do not fit at %q; put %s into the path", len(containers), path, helmContainer)
 	}
 	keys := strings.Split(path, ".")
 	if slices.Contains(keys, "") {
@@ -167,7 +167,7 @@ func HelmValues(w io.Writer, r Run, path string) error {
 	for _, c := range containers {
 		into := values
 		for i, key := range keys {
-			key = strings.ReplaceAll(key, HelmContainer, c.Name) // a name with dots stays one key
+			key = strings.ReplaceAll(key, helmContainer, c.Name) // a name with dots stays one key
 			if i == len(keys)-1 {
 				into[key] = c.Resources
 				break
@@ -190,13 +190,13 @@ var kinds = map[string]string{"deployment": "Deployment", "deployments": "Deploy
 // objectOf returns an error for a workload that can't be patched.
 func objectOf(r Run) (kind, name string, err error) {
 	if r.File.Workload.Object == "" {
-		return "", "", fmt.Errorf("%q is not an object in a cluster: use --output patch or helm-values", Clean(r.File.Workload.Name))
+		return "", "", fmt.Errorf("%q is not an object in a cluster: use --output patch or helm-values", clean(r.File.Workload.Name))
 	}
 	resource, name, _ := strings.Cut(r.File.Workload.Object, "/")
 	resource, _, _ = strings.Cut(strings.ToLower(resource), ".")
 	kind, ok := kinds[resource]
 	if !ok {
-		return "", "", fmt.Errorf("a patch would replace all containers of %q: only Deployments, StatefulSets and DaemonSets are merged by the name of a container; use --output helm-values", Clean(r.File.Workload.Object))
+		return "", "", fmt.Errorf("a patch would replace all containers of %q: only Deployments, StatefulSets and DaemonSets are merged by the name of a container; use --output helm-values", clean(r.File.Workload.Object))
 	}
 	return kind, name, nil
 }
@@ -212,19 +212,19 @@ func writePatch(w io.Writer, r Run, v any) error {
 		note = "# " + simulatedText + "\n"
 	}
 	if text := assumed(r); text != "" {
-		note += "# " + Clean(sentence(text)) + "\n"
+		note += "# " + clean(sentence(text)) + "\n"
 	}
 	result, _ := r.ended()
 	for _, c := range result.Autoscalers {
 		note += "# These values go with " + ChangeText(c) + ".\n"
 	}
 	for _, text := range LaunchWarnings(r) {
-		note += "# " + sentence(Clean(text)) + "\n"
+		note += "# " + sentence(clean(text)) + "\n"
 	}
 	for _, c := range result.Conflicts {
-		note += "# Error: " + sentence(Clean(conflictText(c))) + "\n"
+		note += "# Error: " + sentence(clean(conflictText(c))) + "\n"
 	}
-	_, err = fmt.Fprintf(w, "%s# Plimsoll %s, %s: %s.\n%s", note, Clean(r.Version), units.Count(len(r.Trials), "trial"), headline(r), text)
+	_, err = fmt.Fprintf(w, "%s# Plimsoll %s, %s: %s.\n%s", note, clean(r.Version), units.Count(len(r.Trials), "trial"), headline(r), text)
 	return err
 }
 
@@ -257,7 +257,7 @@ func manifest(r Run) string {
 		fmt.Fprintf(&b, "replicas: %d\n", n)
 	}
 	for _, c := range containers {
-		fmt.Fprintf(&b, "resources: # %s%s\n", Clean(c.Name), note)
+		fmt.Fprintf(&b, "resources: # %s%s\n", clean(c.Name), note)
 		for _, kind := range []struct {
 			name   string
 			values map[string]*string

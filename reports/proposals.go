@@ -20,7 +20,7 @@ func basisText(b trial.Basis) string {
 	if b == trial.OnToday {
 		return "stays"
 	}
-	return Clean(string(b))
+	return clean(string(b))
 }
 
 // proposalBasis says what a whole proposal rests on.
@@ -37,17 +37,17 @@ func proposalBasis(p trial.Proposal) string {
 }
 
 func proposalName(p trial.Proposal) string {
-	return strings.TrimSpace(Clean(p.Namespace + " " + p.Object()))
+	return strings.TrimSpace(clean(p.Namespace + " " + p.Object()))
 }
 
 // valueName is like "CPU request".
-func valueName(v trial.ProposedValue) string { return Clean(v.Resource.Name() + " " + v.Setting) }
+func valueName(v trial.ProposedValue) string { return clean(v.Resource.Name() + " " + v.Setting) }
 
 // amountText is "none" for a value that is not set.
-func amountText(v trial.ProposedValue, amount int64) string { return Clean(v.Resource.Text(amount)) }
+func amountText(v trial.ProposedValue, amount int64) string { return clean(v.Resource.Text(amount)) }
 
 func savingText(p trial.Proposal) string {
-	return Clean(signedMoney(p.Saving, scenarios.Prices{Currency: p.Currency}))
+	return clean(signedMoney(p.Saving, scenarios.Prices{Currency: p.Currency}))
 }
 
 // withValues are the proposals that have new values.
@@ -66,7 +66,7 @@ func valuesTable(p trial.Proposal) document.Table {
 			shown = ""
 		}
 		last = owner
-		t.Add(lists.Map(append([]string{shown}, cells...), Clean)...)
+		t.Add(lists.Map(append([]string{shown}, cells...), clean)...)
 	}
 	for _, v := range p.Values {
 		add(v.Container, valueName(v), amountText(v, v.Now), amountText(v, v.New), basisText(v.RestsOn), v.Why)
@@ -107,7 +107,7 @@ func proposalsTable(all []trial.Proposal, workloads int, onlyChanges bool) docum
 // valueRows returns the name, today's amount, the new amount and the reason of each value, and then those of the
 // autoscalers.
 func valueRows(p trial.Proposal, onlyChanges bool) (rows [][]string) {
-	add := func(cells ...string) { rows = append(rows, lists.Map(cells, Clean)) }
+	add := func(cells ...string) { rows = append(rows, lists.Map(cells, clean)) }
 	for _, v := range p.Values {
 		if v.New != v.Now || !onlyChanges {
 			add(qualifiedName(p, v), amountText(v, v.Now), amountText(v, v.New), v.Why)
@@ -124,7 +124,7 @@ func valueRows(p trial.Proposal, onlyChanges bool) (rows [][]string) {
 // qualifiedName names the container too, if the workload has several.
 func qualifiedName(p trial.Proposal, v trial.ProposedValue) string {
 	if len(p.Today()) > 1 {
-		return Clean(v.Container) + " " + valueName(v)
+		return clean(v.Container) + " " + valueName(v)
 	}
 	return valueName(v)
 }
@@ -142,7 +142,7 @@ func worthATest(all []trial.Proposal) []trial.Proposal {
 }
 
 func reasonTexts(p trial.Proposal) []string {
-	return lists.Map(p.WorthATest, func(r trial.TestReason) string { return Clean(r.Text) })
+	return lists.Map(p.WorthATest, func(r trial.TestReason) string { return clean(r.Text) })
 }
 
 func worthATestTable(all []trial.Proposal) document.Table {
@@ -167,7 +167,7 @@ func leftTable(all []trial.Proposal) document.Table {
 	for _, to := range []trial.LeftTo{trial.LeftByOwners, trial.LeftToManager} {
 		for _, p := range all {
 			if p.Left == to {
-				t.Add(proposalName(p), Clean(p.Missing))
+				t.Add(proposalName(p), clean(p.Missing))
 			}
 		}
 	}
@@ -190,7 +190,7 @@ func savingsByCurrency(all []trial.Proposal) (parts []string) {
 		if sums[currency] < 0 {
 			format = "cost %s a month more"
 		}
-		parts = append(parts, Clean(fmt.Sprintf(format, units.Money(math.Abs(sums[currency]), currency))))
+		parts = append(parts, clean(fmt.Sprintf(format, units.Money(math.Abs(sums[currency]), currency))))
 	}
 	return parts
 }
@@ -207,10 +207,10 @@ func proposalFacts(all []trial.Proposal) (facts []string) {
 		injected, withInjected = lists.AppendNew(injected, p.Injected...), withInjected+min(len(p.Injected), 1)
 	}
 	for _, why := range reasons {
-		facts = append(facts, Clean(fmt.Sprintf("No values for %s: %s.", firstAndMore(missing[why]), why)))
+		facts = append(facts, clean(fmt.Sprintf("No values for %s: %s.", firstAndMore(missing[why]), why)))
 	}
 	if withInjected > 0 {
-		facts = append(facts, Clean(fmt.Sprintf("Injected into %s, and so in no manifest and without values: %s.",
+		facts = append(facts, clean(fmt.Sprintf("Injected into %s, and so in no manifest and without values: %s.",
 			units.Count(withInjected, "workload"), strings.Join(injected, ", "))))
 	}
 	return facts
@@ -221,13 +221,13 @@ func firstAndMore(names []string) string { return units.FirstOf(names, 1) }
 
 // warningTexts are those of the proposal, and the conflicts that the new values would bring.
 func warningTexts(p trial.Proposal) []string {
-	return append(lists.Map(p.Warnings, Clean), conflictTexts(p)...)
+	return append(lists.Map(p.Warnings, clean), conflictTexts(p)...)
 }
 
 func conflictTexts(p trial.Proposal) (all []string) {
 	for _, c := range p.Conflicts {
 		if c.New {
-			all = append(all, Clean(conflictText(c)))
+			all = append(all, clean(conflictText(c)))
 		}
 	}
 	return all
@@ -291,7 +291,7 @@ func ProposalOf(r Run, known trial.Proposal) trial.Proposal {
 	p.Made, p.Origin, p.Confirmed, p.Missing, p.WorthATest = r.Started, r.Origin, result.Verified, "", nil
 	p.Autoscalers, p.Conflicts, p.Values = result.Autoscalers, result.Conflicts, nil
 	p.TestCouldSave, p.Warnings, p.Added, p.Left = nil, nil, 0, ""
-	for _, a := range Answers(r) {
+	for _, a := range answersOf(r) {
 		v := trial.ProposedValue{Limit: trial.Limit{Container: a.Container, Resource: a.Resource}, Setting: a.Setting}
 		v.Now, v.New = a.Before, *cmp.Or(a.Recommended, &a.Before)
 		v.RestsOn, v.Why = cmp.Or(a.RestsOn, trial.OnToday), winningFloor(r, a)

@@ -96,7 +96,7 @@ func absoluteTargets(p trial.Proposal) []string {
 	for _, c := range p.Autoscalers {
 		for _, v := range c.Values {
 			if v.IsAbsolute() {
-				targets = append(targets, Clean(c.Kind+" "+c.Name+": "+v.AsAbsolute().Name+" "+v.AbsoluteTo))
+				targets = append(targets, clean(c.Kind+" "+c.Name+": "+v.AsAbsolute().Name+" "+v.AbsoluteTo))
 			}
 		}
 	}
@@ -105,5 +105,5 @@ func absoluteTargets(p trial.Proposal) []string {
 
 // risksOf are those that the workload runs today, and the conflicts that its new values would bring.
 func risksOf(p trial.Proposal) []string {
-	return append(lists.Map(p.Risks, Clean), conflictTexts(p)...)
+	return append(lists.Map(p.Risks, clean), conflictTexts(p)...)
 }

@@ -41,7 +41,7 @@ func ProposalsTitle(all []trial.Proposal) string {
 	if len(risks) > 0 {
 		title += ": " + strings.Join(risks, ", ")
 	}
-	return Clean(title)
+	return clean(title)
 }
 
 // ProposalsPullRequest writes the text of a pull request for several workloads. A host cuts a long text at its end, so
@@ -89,7 +89,7 @@ func countTested(all []trial.Proposal) int {
 func clustersOf(all []trial.Proposal) (clusters []string) {
 	for _, p := range all {
 		if p.Origin != nil && p.Origin.Context+p.Origin.Server != "" {
-			clusters = lists.AppendNew(clusters, Clean(cmp.Or(p.Origin.Context, p.Origin.Server)))
+			clusters = lists.AppendNew(clusters, clean(cmp.Or(p.Origin.Context, p.Origin.Server)))
 		}
 	}
 	return clusters
@@ -123,9 +123,9 @@ func byText(all []trial.Proposal, textsOf func(trial.Proposal) []string) []strin
 	texts, about := groupedTexts(all, textsOf)
 	return lists.Map(texts, func(text string) string {
 		if len(all) > 1 && len(about[text]) == len(all) {
-			return "All workloads: " + Clean(text)
+			return "All workloads: " + clean(text)
 		}
-		return strings.Join(about[text], ", ") + ": " + Clean(text)
+		return strings.Join(about[text], ", ") + ": " + clean(text)
 	})
 }
 

@@ -20,14 +20,14 @@ func ReadJSON(data []byte) (Run, error) {
 	switch err := json.Unmarshal(data, &version); {
 	case err != nil:
 		return Run{}, fmt.Errorf("it is not a report.json: %w", err)
-	case version.Schema > SchemaVersion:
+	case version.Schema > schemaVersion:
 		return Run{}, fmt.Errorf("it has schema version %d, by plimsoll %q; this one reads up to %d, so upgrade it", version.Schema,
-			version.Plimsoll, SchemaVersion)
+			version.Plimsoll, schemaVersion)
 	case version.Schema < 1 || version.RunID == nil:
 		return Run{}, errors.New("it is not a report.json: it has no schema_version or no run_id")
 	}
 	var d storedRun
-	if err := decodeStored(data, version.Schema < SchemaVersion, &d); err != nil {
+	if err := decodeStored(data, version.Schema < schemaVersion, &d); err != nil {
 		return Run{}, fmt.Errorf("it is not a report.json: %w", err)
 	}
 	r := Run{Retired: d.Retired}

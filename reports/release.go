@@ -47,10 +47,10 @@ func hadLittleData(r Run) bool { return r.Goal.Release != nil && len(r.Goal.Rele
 func throwawayFacts(release trial.Release) (sentences []string) {
 	if names := release.Throwaway; len(names) > 0 {
 		sentences = append(sentences, fmt.Sprintf("The test used a throwaway %s, with little data. "+
-			"Real data may need more memory, so this test lowers no value.", Clean(strings.Join(names, " and "))))
+			"Real data may need more memory, so this test lowers no value.", clean(strings.Join(names, " and "))))
 	}
 	if names := release.Jobs; len(names) > 0 {
-		sentences = append(sentences, "Before the first trial, Plimsoll ran "+Clean(strings.Join(names, ", then "))+".")
+		sentences = append(sentences, "Before the first trial, Plimsoll ran "+clean(strings.Join(names, ", then "))+".")
 	}
 	return sentences
 }
@@ -58,7 +58,7 @@ func throwawayFacts(release trial.Release) (sentences []string) {
 // fitsToday returns the sentence that names the values which a confirmed search has raised.
 func fitsToday(r Run) string {
 	var raised []string
-	for _, a := range Answers(r) {
+	for _, a := range answersOf(r) {
 		isMissingRequest := a.Before == 0 && a.Setting == trial.RequestSetting
 		if a.Recommended != nil && *a.Recommended > a.Before && (a.Before > 0 || isMissingRequest) {
 			raised = lists.AppendNew(raised, a.name())
@@ -105,7 +105,7 @@ func raisesAValue(r Run) bool {
 
 // lowersAValue reports whether a search recommends less than today's value, or a limit where there is none.
 func lowersAValue(r Run) bool {
-	return slices.ContainsFunc(Answers(r), func(a Answer) bool {
+	return slices.ContainsFunc(answersOf(r), func(a Answer) bool {
 		addsLimit := a.Before == 0 && a.Setting == trial.LimitSetting
 		return a.Recommended != nil && *a.Recommended > 0 && (*a.Recommended < a.Before || addsLimit)
 	})

@@ -97,7 +97,7 @@ const minuteFormat = "2006-01-02 15:04 MST"
 
 func replaySetting(r replay.Result) string {
 	return fmt.Sprintf("%s a day are allowed. %s was simulated with a peak of %s.",
-		minutesText(r.Bound.Minutes()), Clean(shortKind(r.Autoscaler.String())), units.Rate(r.History.Peak))
+		minutesText(r.Bound.Minutes()), clean(shortKind(r.Autoscaler.String())), units.Rate(r.History.Peak))
 }
 
 func replayCheck(r replay.Result) string {
@@ -127,7 +127,7 @@ func rehearsals(r replay.Result) (all []namedRehearsal) {
 func outcomeGrid(r replay.Result) document.Table {
 	g := document.Table{Head: []string{"Settings", "Days", "Minutes over", "Requests at risk", "Pod-hours", "Money", "Changes", "Flaps"}, Amounts: true}
 	add := func(name string, o replay.Outcome) {
-		money := orUnknown(o.Money, func(x float64) string { return Clean(units.Money(x, r.Pod.Currency)) })
+		money := orUnknown(o.Money, func(x float64) string { return clean(units.Money(x, r.Pod.Currency)) })
 		g.Rows = append(g.Rows, []string{name, units.Number(o.Days), units.Number(o.MinutesOver), fmt.Sprintf("%.0f", o.HitsAtRisk), units.Number(o.PodHours),
 			money, fmt.Sprint(o.Changes), fmt.Sprint(o.Flaps)})
 	}

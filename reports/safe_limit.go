@@ -19,10 +19,10 @@ func safeContainers(r Run) (all []safeContainer) {
 	for _, part := range r.Parts() {
 		own := safeContainers(part)
 		for i := range own {
-			own[i].name = Clean(part.File.Workload.Name) + "/" + own[i].name
+			own[i].name = clean(part.File.Workload.Name) + "/" + own[i].name
 		}
 		if len(own) == 1 && len(part.Goal.Before) == 1 {
-			own[0].name = Clean(part.File.Workload.Name)
+			own[0].name = clean(part.File.Workload.Name)
 		}
 		all = append(all, own...)
 	}
@@ -33,7 +33,7 @@ func safeContainers(r Run) (all []safeContainer) {
 	for _, e := range result.Evidence {
 		if e.Safe != nil {
 			limit := scenarios.Bytes(result.Settings.Limit(e.Limit))
-			all = append(all, safeContainer{*e.Safe, Clean(e.Container), limit})
+			all = append(all, safeContainer{*e.Safe, clean(e.Container), limit})
 		}
 	}
 	return all
@@ -51,7 +51,7 @@ func failsInStall(safe *trial.SafeLimit) bool {
 func failedStalls(r Run) (sentences []string) {
 	for _, c := range safeContainers(r) {
 		if failsInStall(&c.SafeLimit) {
-			sentences = append(sentences, lists.Map(c.Sentences(c.of(r), c.limit), Clean)...)
+			sentences = append(sentences, lists.Map(c.Sentences(c.of(r), c.limit), clean)...)
 		}
 	}
 	return sentences
@@ -72,7 +72,7 @@ func safeLimits(r Run) (sentences []string) {
 		return noSafeLimit(r)
 	}
 	for _, c := range all {
-		sentences = lists.AppendNew(sentences, lists.Map(c.Sentences(c.of(r), c.limit), Clean)...)
+		sentences = lists.AppendNew(sentences, lists.Map(c.Sentences(c.of(r), c.limit), clean)...)
 	}
 	return sentences
 }
@@ -103,9 +103,9 @@ func fleetSafeLimits(f Fleet) (all, urgent []string) {
 			}
 			of := " of " + r.Workload()
 			if len(r.Containers) > 1 {
-				of = " of " + Clean(c.Name) + " in " + r.Workload()
+				of = " of " + clean(c.Name) + " in " + r.Workload()
 			}
-			sentences := lists.Map(c.Safe.Sentences(of, c.Tested.MemoryLimit), Clean)
+			sentences := lists.Map(c.Safe.Sentences(of, c.Tested.MemoryLimit), clean)
 			all = append(all, sentences...)
 			if failsInStall(c.Safe) {
 				urgent = lists.AppendNew(urgent, sentences...)

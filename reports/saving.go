@@ -107,7 +107,7 @@ func advised(a trial.RuntimeAdvice) string {
 	case a.Now == "":
 		what = fmt.Sprintf("set %s to %s", a.Setting, a.Suggest)
 	}
-	return Clean(a.Container + ": " + what + ": " + a.Why)
+	return clean(a.Container + ": " + what + ": " + a.Why)
 }
 
 // advices say what a runtime should be set to beside the recommended limits.

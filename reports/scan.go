@@ -45,7 +45,7 @@ func scanTables(r ranking.Ranking, rows int) []document.Table {
 	}
 	danger := document.Table{Title: "At risk", Head: []string{"Workload", "Replicas", "Why"}}
 	for _, row := range r.ByDanger {
-		texts := lists.Map(row.Dangers, func(d ranking.Danger) string { return Clean(d.Text) })
+		texts := lists.Map(row.Dangers, func(d ranking.Danger) string { return clean(d.Text) })
 		danger.Rows = append(danger.Rows, []string{workloadName(row), fmt.Sprint(row.Replicas), strings.Join(texts, "\n")})
 	}
 	all := []document.Table{danger, spare, jobsTable(r), vpaTable(r)}
@@ -56,13 +56,13 @@ func scanTables(r ranking.Ranking, rows int) []document.Table {
 }
 
 func workloadName(r ranking.Row) string {
-	return Clean(fmt.Sprintf("%s %s/%s", r.Namespace, strings.ToLower(r.Kind), r.Name))
+	return clean(fmt.Sprintf("%s %s/%s", r.Namespace, strings.ToLower(r.Kind), r.Name))
 }
 
 func scanHeadline(r ranking.Ranking) string {
 	where := "all namespaces"
 	if r.Reading.Namespace != "" {
-		where = "namespace " + Clean(r.Reading.Namespace)
+		where = "namespace " + clean(r.Reading.Namespace)
 	}
 	text := units.Count(max(len(r.BySpare), len(r.Proposals)), "workload") + " in " + where
 	if r.HasValues() {
@@ -119,7 +119,7 @@ func scanCommand(r ranking.Ranking) string {
 	for _, row := range append(services, rows...) { // Jobs come last, because a test repeats their work
 		kind := strings.ToLower(row.Kind)
 		if _, ok := kinds[kind]; ok {
-			return fmt.Sprintf("plimsoll check %s -n %s", shell.Word(kind+"/"+Clean(row.Name)), shell.Word(Clean(row.Namespace))) + contextFlag(Clean(r.Reading.Context))
+			return fmt.Sprintf("plimsoll check %s -n %s", shell.Word(kind+"/"+clean(row.Name)), shell.Word(clean(row.Namespace))) + contextFlag(clean(r.Reading.Context))
 		}
 	}
 	return ""

@@ -89,7 +89,7 @@ func testSavingFacts(all []trial.Proposal) []string {
 		return nil
 	}
 	const text = "Load tests could save up to %s a month more, where a memory request falls only with its limit."
-	return []string{Clean(fmt.Sprintf(text, units.Money(*sum, currency)))}
+	return []string{clean(fmt.Sprintf(text, units.Money(*sum, currency)))}
 }
 
 // testSavingText is like "up to $12 a month"; empty if a test could save nothing on memory.
@@ -97,5 +97,5 @@ func testSavingText(p trial.Proposal) string {
 	if p.TestCouldSave == nil {
 		return ""
 	}
-	return Clean("up to " + units.Money(*p.TestCouldSave, p.Currency) + " a month")
+	return clean("up to " + units.Money(*p.TestCouldSave, p.Currency) + " a month")
 }

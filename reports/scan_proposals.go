@@ -120,9 +120,9 @@ func savedAndAdded(r ranking.Ranking) string {
 func afterProposals(r ranking.Ranking) (steps []document.Step) {
 	where := " -A"
 	if r.Reading.Namespace != "" {
-		where = " -n " + shell.Word(Clean(r.Reading.Namespace))
+		where = " -n " + shell.Word(clean(r.Reading.Namespace))
 	}
-	tune := "plimsoll tune" + where + " --max-time 2h" + contextFlag(Clean(r.Reading.Context)) + r.Flags
+	tune := "plimsoll tune" + where + " --max-time 2h" + contextFlag(clean(r.Reading.Context)) + r.Flags
 	steps = command(tune, "load-tests copies, first where that is worth its time")
 	if r.Saved != "" && slices.ContainsFunc(r.Proposals, func(p trial.Proposal) bool { return len(p.Changed()) > 0 }) {
 		line := "plimsoll apply " + shell.Word(r.Saved) + " --to . --branch new-sizes --allow untested"

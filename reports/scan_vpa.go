@@ -26,7 +26,7 @@ func vpaTable(r ranking.Ranking) document.Table {
 	}
 	for _, row := range r.BySpare {
 		for _, c := range withVPA[[3]string{row.Namespace, row.Kind, row.Name}] {
-			t.Rows = append(t.Rows, []string{workloadName(row) + " " + Clean(c.Name),
+			t.Rows = append(t.Rows, []string{workloadName(row) + " " + clean(c.Name),
 				trial.CPU.Text(int64(c.CPURequest)), orUnknown(c.UsedCPU, millicores), orUnknown(c.VPACPU, millicores),
 				trial.Memory.Text(int64(c.MemoryRequest)), orUnknown(c.UsedMemory, units.Memory), orUnknown(c.VPAMemory, units.Memory)})
 		}

@@ -20,9 +20,9 @@ func addSearch(d *document.Document, r Run) {
 	test := result.LeakTest
 	switch leak, leaks := test.Leak(); {
 	case leaks && result.Verified: // the reason of the result does not name the leak
-		d.Why = append(d.Why, Clean("Container "+leak.String()+". "+leak.Where()))
+		d.Why = append(d.Why, clean("Container "+leak.String()+". "+leak.Where()))
 	case leaks:
-		d.Why = append(d.Why, Clean(leak.Where()))
+		d.Why = append(d.Why, clean(leak.Where()))
 	case result.Verified && test != nil && test.Untested == "" && !stillGrows(test):
 		d.Why = append(d.Why, noLeakLine(r, test))
 	}
@@ -92,7 +92,7 @@ func slowGrowth(r Run) (all []string) {
 	result, _ := r.ended()
 	for _, g := range soak.Verdict.Growth {
 		if g.Trend == trial.Slow && trialsTone(r) == document.Good {
-			all = append(all, Clean("At the end of the soak, "+g.WhyUnder(soak.Step.Settings, result.Settings)+"."))
+			all = append(all, clean("At the end of the soak, "+g.WhyUnder(soak.Step.Settings, result.Settings)+"."))
 		}
 	}
 	return all
@@ -110,13 +110,13 @@ func changesTable(r Run) document.Table {
 		if owner == last {
 			owner = ""
 		}
-		t.Add(Clean(owner), Clean(setting), Clean(now), Clean(next), Clean(why))
+		t.Add(clean(owner), clean(setting), clean(now), clean(next), clean(why))
 		if now != next {
 			t.Mark(3, tone)
 		}
 		last = cmp.Or(owner, last)
 	}
-	for _, a := range Answers(r) {
+	for _, a := range answersOf(r) {
 		if a.Recommended == nil || !tuned(r.Goal, a.Container) {
 			continue
 		}

@@ -27,7 +27,7 @@ func ChangeText(c trial.AutoscalerChange) string {
 		}
 		values = append(values, text)
 	}
-	return Clean(c.Kind + " " + c.Name + ": " + strings.Join(values, ", "))
+	return clean(c.Kind + " " + c.Name + ": " + strings.Join(values, ", "))
 }
 
 // whyChanged returns the reason for a new value of an autoscaler, for a table.
@@ -83,17 +83,17 @@ func autoscalerCommands(r Run) ([]string, error) {
 	var all []string
 	for _, c := range result.Autoscalers {
 		if strings.Contains(c.Patch, fmt.Sprint(scenarios.Secret{})) {
-			return nil, fmt.Errorf("%s %s holds a secret, which the report hides, so there is no patch for it; \"plimsoll apply\" can change it", Clean(c.Kind), Clean(c.Name))
+			return nil, fmt.Errorf("%s %s holds a secret, which the report hides, so there is no patch for it; \"plimsoll apply\" can change it", clean(c.Kind), clean(c.Name))
 		}
 		var patch struct {
 			Spec map[string]any `yaml:"spec" json:"spec"`
 		}
 		if err := yaml.Unmarshal([]byte(c.Patch), &patch); err != nil {
-			return nil, fmt.Errorf("the patch of %s %s: %w", Clean(c.Kind), Clean(c.Name), err)
+			return nil, fmt.Errorf("the patch of %s %s: %w", clean(c.Kind), clean(c.Name), err)
 		}
 		text, err := json.Marshal(patch)
 		if err != nil {
-			return nil, fmt.Errorf("the patch of %s %s: %w", Clean(c.Kind), Clean(c.Name), err)
+			return nil, fmt.Errorf("the patch of %s %s: %w", clean(c.Kind), clean(c.Name), err)
 		}
 		all = append(all, fmt.Sprintf("kubectl patch %s --type merge -p %s%s", shell.Word(strings.ToLower(c.Kind)+"/"+c.Name), shell.Word(string(text)), whereFlags(r)))
 	}
@@ -119,7 +119,7 @@ func BesidePatch(r Run) string {
 	commands, _ := autoscalerCommands(r) // without them the values are still named
 	for i, c := range result.Autoscalers {
 		if lines = append(lines, "These values need a change of "+ChangeText(c)); i < len(commands) {
-			lines = append(lines, "  "+Clean(commands[i]))
+			lines = append(lines, "  "+clean(commands[i]))
 		}
 	}
 	return strings.Join(append(lines, failedStalls(r)...), "\n")

@@ -20,7 +20,7 @@ const trialColumns = 120
 func TrialSummary(goal trial.Goal, tr trial.Trial, style Style) string {
 	change := what(goal, tr.Step)
 	line := fmt.Sprintf("%3d  %-35s %s  ", tr.Number, change, style.apply(roleOf(tr.Verdict.Judgement), judgement(tr.Verdict.Judgement)))
-	why := Clean(tr.Verdict.Why)
+	why := clean(tr.Verdict.Why)
 	if tr.Verdict.Mode == trial.Thrashing { // its evidence does not fit, and does not name it
 		why = named(modes, tr.Verdict.Mode) + ": " + why
 	}
@@ -64,7 +64,7 @@ func shortened(reason string, columns int) string {
 // TrialLine has what a trial changed, its verdict, why, and the next step. next is nil if not known yet.
 func TrialLine(goal trial.Goal, tr trial.Trial, next *trial.Step, style Style) string {
 	line := fmt.Sprintf("%3d  %-34s %s  %s", tr.Number, what(goal, tr.Step),
-		style.apply(roleOf(tr.Verdict.Judgement), fmt.Sprintf("%-12s", judgement(tr.Verdict.Judgement))), Clean(tr.Verdict.Why))
+		style.apply(roleOf(tr.Verdict.Judgement), fmt.Sprintf("%-12s", judgement(tr.Verdict.Judgement))), clean(tr.Verdict.Why))
 	switch {
 	case next == nil:
 	case next.Result != nil:
@@ -89,7 +89,7 @@ func LoadLine(s trial.Second) string {
 
 // UseLine is like "app cpu 243m/300m throttled 3% mem 71.2Mi/96Mi restarts 0". Unknown values are left out.
 func UseLine(c trial.ContainerUse, s trial.ContainerSecond) string {
-	parts := []string{Clean(c.Container)}
+	parts := []string{clean(c.Container)}
 	if s.CPU != nil {
 		parts = append(parts, "cpu "+units.Cores(*s.CPU)+"/"+trial.CPU.Text(int64(c.CPULimit)))
 	}
@@ -124,12 +124,12 @@ func Margins(w io.Writer, margins []trial.Margin, unjudged []string) error {
 		}
 		why := ""
 		if m.Unknown != "" {
-			why = " (" + Clean(m.Unknown) + ")"
+			why = " (" + clean(m.Unknown) + ")"
 		}
-		fmt.Fprintf(&b, "%-8s %s: %s%s\n", word, Clean(m.Name), marginValue(m), why)
+		fmt.Fprintf(&b, "%-8s %s: %s%s\n", word, clean(m.Name), marginValue(m), why)
 	}
 	for _, slo := range unjudged {
-		fmt.Fprintf(&b, "%-8s %s: needs container metrics, which \"load\" does not read\n", "unjudged", Clean(slo))
+		fmt.Fprintf(&b, "%-8s %s: needs container metrics, which \"load\" does not read\n", "unjudged", clean(slo))
 	}
 	return write(w, b.String())
 }

@@ -75,7 +75,7 @@ func outcomeText(r Run) string {
 // whatChanged returns the headline of a confirmed search. It names what differs from today's values.
 func whatChanged(r Run) string {
 	changed := map[string]bool{}
-	for _, a := range Answers(r) {
+	for _, a := range answersOf(r) {
 		if a.Recommended != nil && *a.Recommended != a.Before {
 			changed[a.Setting] = true
 		}

@@ -50,7 +50,7 @@ func named[K ~string](words map[K]string, key K) string {
 	if w, ok := words[key]; ok {
 		return w
 	}
-	return Clean(strings.ReplaceAll(string(key), "_", " "))
+	return clean(strings.ReplaceAll(string(key), "_", " "))
 }
 
 // sentence adds a capital, and a full stop if there is none.
@@ -66,7 +66,7 @@ func sentences(clauses []string) []string { return lists.Map(clauses, sentence) 
 
 // limitName is like "app CPU limit".
 func limitName(l trial.Limit) string {
-	return Clean(l.Container) + " " + Clean(l.Resource.Name()) + " limit"
+	return clean(l.Container) + " " + clean(l.Resource.Name()) + " limit"
 }
 
 // StepText is like "app CPU limit 100m → 200m", or the purpose of a step that changes no limit.
@@ -97,7 +97,7 @@ func what(g trial.Goal, s trial.Step) string {
 	case s.Purpose == trial.Room && len(s.CollectedHeaps) > 0:
 		return "soak for the JVM's live data"
 	case s.Purpose == trial.Room && c != nil:
-		return "room for " + Clean(c.Limit.String())
+		return "room for " + clean(c.Limit.String())
 	case s.Purpose == trial.Room:
 		return "soak with generous limits"
 	case c != nil:
@@ -109,19 +109,19 @@ func what(g trial.Goal, s trial.Step) string {
 	case s.Purpose == trial.Confirm:
 		return "confirming soak"
 	case s.Purpose == trial.Shape:
-		return "scenario " + Clean(s.Scenario)
+		return "scenario " + clean(s.Scenario)
 	case s.Purpose == trial.Quota:
 		return "soak with requests as limits"
 	case s.Purpose == trial.Scaling:
 		return "load at which the HPA acts"
 	case s.Purpose == trial.Rate:
-		return Clean(s.Scenario)
+		return clean(s.Scenario)
 	case s.Purpose == trial.Hold:
-		return "hold " + Clean(s.Scenario)
+		return "hold " + clean(s.Scenario)
 	case s.Purpose == trial.Boost:
 		return "start with more CPU"
 	}
-	return Clean(string(s.Purpose))
+	return clean(string(s.Purpose))
 }
 
 func judgement(j trial.Judgement) string {
@@ -153,7 +153,7 @@ func placeOf(p *trial.Place) string {
 	if p == nil {
 		return here
 	}
-	return Clean(p.Where)
+	return clean(p.Where)
 }
 
 // clockOf compares the clock of a place with that of the machine that ran Plimsoll; empty for that machine.
@@ -200,7 +200,7 @@ func replies(r Run) []string {
 		if t.Observation.Load == nil {
 			continue
 		}
-		return lists.Map(t.Observation.Load.Kinds, func(k trial.KindLoad) string { return fmt.Sprintf("%s (trial %d)", Clean(k.String()), t.Number) })
+		return lists.Map(t.Observation.Load.Kinds, func(k trial.KindLoad) string { return fmt.Sprintf("%s (trial %d)", clean(k.String()), t.Number) })
 	}
 	return nil
 }

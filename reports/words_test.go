@@ -34,8 +34,8 @@ func TestCleanShowsWhatActs(t *testing.T) {
 		"bad\xff\xfeutf8":     `bad\xff\xfeutf8`,
 		"replacement \ufffd":  "replacement \ufffd",
 	} {
-		if got := Clean(text); got != want {
-			t.Errorf("Clean(%q) = %q, want %q", text, got, want)
+		if got := clean(text); got != want {
+			t.Errorf("clean(%q) = %q, want %q", text, got, want)
 		}
 	}
 }

@@ -169,7 +169,7 @@ func (r *reader) finishShape(s *shapeDraft) {
 	}
 	total := x.Duration()
 	switch {
-	case x.Kind == Spike && s.at+s.length > s.total:
+	case x.Kind == spike && s.at+s.length > s.total:
 		r.problem(r.at(&s.total), "a total of %s ends before the peak, which lasts from %s to %s", shortDuration(s.total), shortDuration(s.at), shortDuration(s.at+s.length))
 	case x.Kind == Sine && s.amplitude > s.mean:
 		r.problem(r.at(&s.amplitude), "an amplitude of %v/s around %v/s would need a rate below 0", s.amplitude, s.mean)

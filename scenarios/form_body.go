@@ -69,7 +69,7 @@ const multipartType = "multipart/form-data"
 func (h *Hit) setForm(fields []FormField) {
 	var pairs []string
 	for _, f := range fields {
-		pairs = append(pairs, url.QueryEscape(f.Name)+"="+escapeTemplate(f.Value, url.QueryEscape, Form))
+		pairs = append(pairs, url.QueryEscape(f.Name)+"="+escapeTemplate(f.Value, url.QueryEscape, formFunction))
 	}
 	h.Body = NewSecret(strings.Join(pairs, "&"))
 	h.BodyType = FormType

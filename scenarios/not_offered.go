@@ -7,7 +7,7 @@ const useCommand = "run your own load tool with traffic.command (docs/load.md)"
 
 // Messages for what the load generator does not offer.
 const (
-	NoWebSockets = "Plimsoll does not send WebSocket messages; " + useCommand
+	noWebSockets = "Plimsoll does not send WebSocket messages; " + useCommand
 	NoStreams    = "Plimsoll does not load streams that never end; " + useCommand
 )
 
@@ -15,7 +15,7 @@ const (
 func wayOut(word string) string {
 	switch strings.ToLower(word) {
 	case "ws", "wss", "websocket", "websockets", "socketio", "socket.io":
-		return NoWebSockets
+		return noWebSockets
 	case "sse", "stream", "streaming", "events":
 		return NoStreams
 	case "script":
@@ -44,7 +44,7 @@ func (h Hit) Warnings() []string {
 		all = append(all, text)
 	}
 	if h.asksForWebSocket() {
-		all = append(all, "only the handshake is sent: "+NoWebSockets)
+		all = append(all, "only the handshake is sent: "+noWebSockets)
 	}
 	return all
 }

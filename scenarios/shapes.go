@@ -12,7 +12,7 @@ const (
 	Ramp  ScenarioKind = "ramp"  // short: finds the bottleneck and the order of magnitude
 	Soak  ScenarioKind = "soak"  // long and steady: leaks, saturation, confirmation
 	Steps ScenarioKind = "steps" // a staircase of rates, each held
-	Spike ScenarioKind = "spike" // steady, a sudden peak, steady again
+	spike ScenarioKind = "spike" // steady, a sudden peak, steady again
 	Sine  ScenarioKind = "sine"  // a rate that swings around its mean
 )
 
@@ -192,7 +192,7 @@ func scenarioVariants(s *shapeDraft) []variant {
 	kind := func(own ...field) []field {
 		fields := []field{
 			must(field{key: "name", value: scalar(&x.Name, name()), doc: "Name in reports."}),
-			must(field{key: "kind", value: scalar(&x.Kind, choice(Ramp, Soak, Steps, Spike, Sine)), doc: "How the rate changes over time."}),
+			must(field{key: "kind", value: scalar(&x.Kind, choice(Ramp, Soak, Steps, spike, Sine)), doc: "How the rate changes over time."}),
 			{key: "warmup", value: scalar(&x.Warmup, durationOrAuto(0, longest)), doc: "Time for the service to warm up. During it, only OOM kills and restarts fail a trial. `auto` uses the warm-up measured in the first trial."},
 		}
 		return append(append(fields, own...), field{key: "slos", value: list(&x.SLOs, 1, sloValue), doc: "Extra SLOs for this scenario, besides the top-level `slos`."})
@@ -254,7 +254,7 @@ func (s *shapeDraft) stages() []Stage {
 		for i := range s.steps {
 			stages = append(stages, flat(s.from+(s.to-s.from)*float64(i)/float64(s.steps-1), s.each))
 		}
-	case Spike:
+	case spike:
 		stages = []Stage{flat(s.base, s.at), flat(s.peak, s.length)}
 		if after := s.total - s.at - s.length; after > 0 {
 			stages = append(stages, flat(s.base, after))

@@ -31,8 +31,8 @@ const (
 	RunName      = "run"    // another one in each run
 	UUID         = "uuid"   // another one in each hit
 	Now          = "now"    // in UTC, to the millisecond
-	RandomNumber = "random" // only with its range
-	RandomChoice = "choice" // only with its choices
+	randomNumber = "random" // only with its range
+	randomChoice = "choice" // only with its choices
 )
 
 var builtins = []string{HitNumber, RunName, UUID, Now}
@@ -52,10 +52,10 @@ var ErrTemplate = errors.New("a template has {{ that begins neither {{.name}}, {
 func ParsePath(text string) ([]Piece, error) {
 	pieces, err := ParseTemplate(text)
 	for i, p := range pieces {
-		if p.Name != "" && (p.Function == "" || p.Function == Raw) {
+		if p.Name != "" && (p.Function == "" || p.Function == rawFunction) {
 			pieces[i].Function = escapeSpace
 		}
-		if p.Function == JSON || p.Function == Base64Decode {
+		if p.Function == jsonFunction || p.Function == Base64Decode {
 			return nil, fmt.Errorf("{{%s .%s}} does not escape for a URL; write urlpath or urlquery", p.Function, p.Name)
 		}
 	}
@@ -84,14 +84,14 @@ func ParseTemplate(text string) ([]Piece, error) {
 		p := Piece{Name: part(1) + part(4), Function: Function(part(2) + part(3))}
 		switch {
 		case part(5) != "":
-			p.Name = RandomNumber
+			p.Name = randomNumber
 			p.Low, _ = strconv.ParseInt(part(5), 10, 64) // at most 18 digits
 			p.High, _ = strconv.ParseInt(part(6), 10, 64)
 			if p.Low >= p.High {
 				return nil, fmt.Errorf("{{random %d %d}} does not begin below its end", p.Low, p.High)
 			}
 		case part(7) != "":
-			p.Name, p.Choices = RandomChoice, strings.Split(part(7), "|")
+			p.Name, p.Choices = randomChoice, strings.Split(part(7), "|")
 			p.High = int64(len(p.Choices))
 		case p.Name == "":
 			p.Text = "{{"

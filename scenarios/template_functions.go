@@ -9,24 +9,24 @@ import (
 type Function string
 
 const (
-	URLPath      Function = "urlpath"      // for one segment of a path
-	URLQuery     Function = "urlquery"     // for a name or value of a query
-	Form         Function = "form"         // for a name or value of a form
-	JSON         Function = "json"         // for text between the quotes of a JSON string
-	Base64Decode Function = "base64decode" // for a binary body in a data file
-	Raw          Function = "raw"          // for a value that is escaped already; it gets no warning
+	urlPathFunction  Function = "urlpath"      // for one segment of a path
+	urlQueryFunction Function = "urlquery"     // for a name or value of a query
+	formFunction     Function = "form"         // for a name or value of a form
+	jsonFunction     Function = "json"         // for text between the quotes of a JSON string
+	Base64Decode     Function = "base64decode" // for a binary body in a data file
+	rawFunction      Function = "raw"          // for a value that is escaped already; it gets no warning
 	// escapeSpace is for values in a path that have no other function: white space would end the request target.
 	escapeSpace Function = "space"
 )
 
 func functionNames() []string {
-	return []string{string(URLPath), string(URLQuery), string(Form), string(JSON), string(Base64Decode), string(Raw)}
+	return []string{string(urlPathFunction), string(urlQueryFunction), string(formFunction), string(jsonFunction), string(Base64Decode), string(rawFunction)}
 }
 
 // Append allocates only if dst must grow. Base64Decode leaves out what it can't decode.
 func (f Function) Append(dst []byte, value string) []byte {
 	switch f {
-	case "", Raw:
+	case "", rawFunction:
 		return append(dst, value...)
 	case Base64Decode:
 		var part [partSize]byte
@@ -40,13 +40,13 @@ func (f Function) Append(dst []byte, value string) []byte {
 	const hex = "0123456789ABCDEF"
 	for i := range len(value) {
 		switch c := value[i]; {
-		case f == JSON && (c == '"' || c == '\\'):
+		case f == jsonFunction && (c == '"' || c == '\\'):
 			dst = append(dst, '\\', c)
-		case f == JSON && c < ' ':
+		case f == jsonFunction && c < ' ':
 			dst = append(dst, '\\', 'u', '0', '0', hex[c>>4], hex[c&15])
-		case f == JSON, f == escapeSpace && c > ' ' && c != 0x7f, unreserved(c):
+		case f == jsonFunction, f == escapeSpace && c > ' ' && c != 0x7f, unreserved(c):
 			dst = append(dst, c)
-		case c == ' ' && (f == URLQuery || f == Form):
+		case c == ' ' && (f == urlQueryFunction || f == formFunction):
 			dst = append(dst, '+')
 		default:
 			dst = append(dst, '%', hex[c>>4], hex[c&15])
@@ -60,7 +60,7 @@ const partSize = 64
 
 // Length is how many bytes Append adds. It does not allocate.
 func (f Function) Length(value string) int {
-	if f == "" || f == Raw {
+	if f == "" || f == rawFunction {
 		return len(value)
 	}
 	var room [len(`\u0000`) * partSize]byte

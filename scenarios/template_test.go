@@ -23,12 +23,12 @@ func FuzzFunctions(f *testing.F) {
 			}
 			return got
 		}
-		u, err := url.Parse("http://h/" + apply(URLPath, value) + "?q=" + apply(URLQuery, value) + "&f=" + apply(Form, value))
+		u, err := url.Parse("http://h/" + apply(urlPathFunction, value) + "?q=" + apply(urlQueryFunction, value) + "&f=" + apply(formFunction, value))
 		if err != nil || u.Path != "/"+value || strings.Count(u.EscapedPath(), "/") != 1 || u.Query().Get("q") != value || u.Query().Get("f") != value {
 			t.Errorf("%v, %v", u, err)
 		}
 		var back string
-		if err := json.Unmarshal([]byte(`"`+apply(JSON, value)+`"`), &back); err != nil || utf8.ValidString(value) && back != value {
+		if err := json.Unmarshal([]byte(`"`+apply(jsonFunction, value)+`"`), &back); err != nil || utf8.ValidString(value) && back != value {
 			t.Errorf("JSON: %q, %v", back, err)
 		}
 		if got := apply(Base64Decode, base64.StdEncoding.EncodeToString([]byte(value))); got != value {

@@ -25,10 +25,10 @@ type spot struct {
 const loosePercent = `%($|[^0-9A-Fa-f]|.$|.[^0-9A-Fa-f])`
 
 var (
-	inPath       = spot{"a path", regexp.MustCompile(`#|[^\x00-\x7f]|` + loosePercent), URLPath}
-	inQueryValue = spot{"a query", regexp.MustCompile(`[#&+]|[^\x00-\x7f]|` + loosePercent), URLQuery}
-	inFormValue  = spot{"a form", regexp.MustCompile(`[&+]|` + loosePercent), Form}
-	inJSONString = spot{"a JSON string", regexp.MustCompile(`["\\\x00-\x1f]`), JSON}
+	inPath       = spot{"a path", regexp.MustCompile(`#|[^\x00-\x7f]|` + loosePercent), urlPathFunction}
+	inQueryValue = spot{"a query", regexp.MustCompile(`[#&+]|[^\x00-\x7f]|` + loosePercent), urlQueryFunction}
+	inFormValue  = spot{"a form", regexp.MustCompile(`[&+]|` + loosePercent), formFunction}
+	inJSONString = spot{"a JSON string", regexp.MustCompile(`["\\\x00-\x1f]`), jsonFunction}
 )
 
 // warnOfValues warns once for each name and kind of place. It quotes no value, which may be secret.

@@ -345,7 +345,7 @@ func CheckURL(text string) error {
 	case err != nil:
 		return fmt.Errorf("is not a URL")
 	case u.Scheme == "ws" || u.Scheme == "wss":
-		return errors.New("it is the address of a WebSocket, and " + NoWebSockets)
+		return errors.New("it is the address of a WebSocket, and " + noWebSockets)
 	case !strings.HasPrefix(text, "http://") && !strings.HasPrefix(text, "https://"):
 		return fmt.Errorf("%q does not begin with http:// or https://", text)
 	case u.User != nil:

@@ -39,8 +39,8 @@ type Call struct {
 // Qualified is the name that a container of w has in the application.
 func (w Workload) Qualified(container string) string { return w.Name + "/" + container }
 
-// Own undoes Qualified. It returns false for a container of another workload.
-func (w Workload) Own(qualified string) (string, bool) {
+// own undoes Qualified. It returns false for a container of another workload.
+func (w Workload) own(qualified string) (string, bool) {
 	return strings.CutPrefix(qualified, w.Name+"/")
 }
 
@@ -57,7 +57,7 @@ func QualifiedIn[S ~[]T, T any](w Workload, items S, container func(*T) *string)
 // OwnOf returns the items that are about the containers of w, under their own names.
 func OwnOf[S ~[]T, T any](w Workload, items S, container func(*T) *string) (own S) {
 	for i := range items {
-		if name, is := w.Own(*container(&items[i])); is {
+		if name, is := w.own(*container(&items[i])); is {
 			own = append(own, items[i])
 			*container(&own[len(own)-1]) = name
 		}
@@ -137,7 +137,7 @@ func (a Application) Step(lead Step, parts []Step) Step {
 
 // Observation has the load of the entry, and only the containers of w.
 func (w Workload) Observation(o Observation) Observation {
-	first := slices.IndexFunc(o.Containers, func(c ContainerUse) bool { _, own := w.Own(c.Container); return own })
+	first := slices.IndexFunc(o.Containers, func(c ContainerUse) bool { _, own := w.own(c.Container); return own })
 	o.Containers = OwnOf(w, o.Containers, func(c *ContainerUse) *string { return &c.Container })
 	o.Kills, o.JVMs = OwnOf(w, o.Kills, func(k *Kill) *string { return &k.Container }), w.Containers(o.JVMs)
 	o.Live = OwnOf(w, o.Live, func(u *LiveUse) *string { return &u.Container })

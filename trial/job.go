@@ -10,8 +10,8 @@ import (
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
-// TooSlow is a run of a Job that took longer than it may.
-const TooSlow Mode = "too_slow"
+// tooSlow is a run of a Job that took longer than it may.
+const tooSlow Mode = "too_slow"
 
 // JobRepeats is how many runs of a Job a check repeats because they could not be judged.
 const JobRepeats = 2
@@ -128,7 +128,7 @@ func (j *judging) late() (Verdict, bool) {
 	case len(j.o.Invalid) > 0:
 		return inconclusive("%s", j.o.Invalid[0].Text)
 	case j.step.Within > 0 && j.o.Window > j.step.Within:
-		f := failure{mode: TooSlow, why: j.took()}
+		f := failure{mode: tooSlow, why: j.took()}
 		if len(j.near) > 0 {
 			f.culprit, f.why = &j.near[0].Limit, f.why+"; "+j.near[0].text
 		}

@@ -149,7 +149,7 @@ func (j *judging) killed() (Verdict, bool) {
 // thrashed fails a trial whose only doubt is a late generator: reading pages back slows the whole machine, and would again.
 func (j *judging) thrashed() (Verdict, bool) {
 	other := func(d Doubt) bool {
-		return d.Kind != GeneratorBound && d.Kind != LittleCPU && d.Kind != LittleLoad && d.Kind != TooShort
+		return d.Kind != GeneratorBound && d.Kind != LittleCPU && d.Kind != LittleLoad && d.Kind != tooShort
 	}
 	if len(j.near) == 0 || j.near[0].mode != Thrashing || !j.o.Has(GeneratorBound) || slices.ContainsFunc(j.o.Invalid, other) || !j.goal.mayGrow(j.step.Settings, j.near[0].Limit) {
 		return Verdict{}, false
@@ -163,7 +163,7 @@ func (j *judging) doubted() (Verdict, bool) {
 		if d.Kind == LittleCPU || d.Kind == LittleLoad || (d.Kind == GeneratorBound && j.repliesAreWrong()) {
 			continue
 		}
-		if d.Kind == TooShort && !j.o.Complete {
+		if d.Kind == tooShort && !j.o.Complete {
 			if _, why := j.lost(); why != "" {
 				continue
 			}

@@ -55,7 +55,7 @@ func randomObservation(r *rand.Rand) Observation {
 		o.Kills = []Kill{{Kind: []KillKind{OOMKill, OOMAtStart, OOMChild, Crash, LivenessKill, NodeOOM, UnknownKill, "?"}[r.IntN(8)], Container: "app"}}
 	}
 	if r.IntN(8) == 0 {
-		o.Invalid = []Doubt{{Kind: []DoubtKind{GeneratorBound, CountersMissing, NodeDisturbed, TooShort}[r.IntN(4)]}}
+		o.Invalid = []Doubt{{Kind: []DoubtKind{GeneratorBound, CountersMissing, NodeDisturbed, tooShort}[r.IntN(4)]}}
 	}
 	for i := range r.IntN(20) {
 		o.Seconds = append(o.Seconds, Second{At: time.Duration(i+1-r.IntN(2)) * time.Second, Offered: 200, Achieved: 200,

@@ -124,6 +124,6 @@ func (l Leak) AsUnsettled() Unsettled {
 	return u
 }
 
-// HidesLeaks reports whether only the live data of this heap can show a leak. The memory of a JVM or of Node.js rises
+// hidesLeaks reports whether only the live data of this heap can show a leak. The memory of a JVM or of Node.js rises
 // and falls with its garbage for much longer than a check lasts.
-func (h Heap) HidesLeaks() bool { return h.Fillable || h.NodeJS }
+func (h Heap) hidesLeaks() bool { return h.Fillable || h.NodeJS }

@@ -149,7 +149,7 @@ func (g Goal) leakTrialAt(speedup float64, t Trial) Step {
 	}
 	for _, c := range t.Step.Settings {
 		heap := t.Observation.heapOf(c.Container)
-		if g.FillsHeaps && (heap.HidesLeaks() || (podRun{t}).seriesOf(c.Container, MemoryLeak).language == Go) {
+		if g.FillsHeaps && (heap.hidesLeaks() || (podRun{t}).seriesOf(c.Container, MemoryLeak).language == Go) {
 			step.CollectedHeaps = append(step.CollectedHeaps, c.Container)
 			step.Fresh = true
 		}

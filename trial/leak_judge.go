@@ -13,8 +13,8 @@ import (
 // This file is the one judge of leaks, for every check and for tune. docs/internals/leaks.md gives its reasons.
 
 const (
-	// LeakAfter is the time for which a soak that is not followed up has to grow before that is called a leak.
-	LeakAfter = 4 * time.Minute
+	// leakAfter is the time for which a soak that is not followed up has to grow before that is called a leak.
+	leakAfter = 4 * time.Minute
 	// leastWatch is the same for a leak test. It outlasts a cache whose entries live for two minutes.
 	leastWatch = 150 * time.Second
 	// leastLife is the same if a container has run out of something at the rate of the soak.
@@ -66,7 +66,7 @@ type leakJudge struct {
 // judgeOf returns the judge for the runs, which begin with a soak.
 func (g Goal) judgeOf(runs []podRun) leakJudge {
 	soak := runs[0][0]
-	if took := soak.Observation.Window; soak.Step.sizes() && soak.Observation.Settled && took > LeakAfter {
+	if took := soak.Observation.Window; soak.Step.sizes() && soak.Observation.Settled && took > leakAfter {
 		return leakJudge{Goal: g, settledAfter: took}
 	}
 	return leakJudge{Goal: g}
@@ -161,7 +161,7 @@ func (g leakJudge) watch(run podRun, before []Trial, isOver bool) (all []watched
 	}
 	for _, c := range run[0].Observation.Containers {
 		kinds := []LeakKind{ConnectionLeak, ThreadLeak, DescriptorLeak, MemoryLeak}
-		if run[0].Observation.heapOf(c.Container).HidesLeaks() {
+		if run[0].Observation.heapOf(c.Container).hidesLeaks() {
 			kinds = append(kinds[:3], HeapLeak, NativeLeak)
 		}
 		for _, kind := range kinds {
@@ -189,7 +189,7 @@ func (g leakJudge) hasSeenEnough(run podRun, w watched, isOver bool) bool {
 	case run.isLeakTest():
 		return (w.took >= leastWatch+g.settledAfter && (ranOut || isOver)) || g.hasLasted(run, w.series)
 	}
-	return isOver && w.took >= LeakAfter
+	return isOver && w.took >= leakAfter
 }
 
 // hasLasted reports whether a run of the leak test has had all the traffic or all the time that it may get.

@@ -109,7 +109,7 @@ func (r podRun) seriesOf(container string, kind LeakKind) (s series) {
 		if c.Inventory != nil && kind == DescriptorLeak {
 			s.limit = c.Inventory.DescriptorLimit
 		}
-		if amount := c.Amount(kind); amount != nil && !s.ranOut {
+		if amount := c.amount(kind); amount != nil && !s.ranOut {
 			s.at = append(s.at, hits)
 			s.values = append(s.values, *amount)
 			isBounded := s.limit > 0 && (kind == HeapLeak || kind == DescriptorLeak)
@@ -120,8 +120,8 @@ func (r podRun) seriesOf(container string, kind LeakKind) (s series) {
 	return s
 }
 
-// Amount returns how much of this kind the container held in that second, or nil if that was not read.
-func (c ContainerSecond) Amount(kind LeakKind) *float64 {
+// amount returns how much of this kind the container held in that second, or nil if that was not read.
+func (c ContainerSecond) amount(kind LeakKind) *float64 {
 	switch {
 	case kind == HeapLeak:
 		return units.Float(c.LiveData)

@@ -111,7 +111,7 @@ const (
 	HitsRefused     DoubtKind = "hits_refused"     // before the load, for a mistake in the scenario file
 	UnlikeLive      DoubtKind = "unlike_live"      // the copy does not do the work of the live Pods
 	Elsewhere       DoubtKind = "elsewhere"        // the service runs outside its limits, or listens on another port
-	TooShort        DoubtKind = "too_short"        // too few hits or periods
+	tooShort        DoubtKind = "too_short"        // too few hits or periods
 	LittleLoad      DoubtKind = "little_load"      // fewer hits than planned, which the service may have slowed down: a pass says nothing
 	LittleCPU       DoubtKind = "little_cpu"       // requested, so that others may have taken it: it matters only if an SLO is missed far from every limit
 )

@@ -19,8 +19,8 @@ type Steps struct {
 // clusterSteps give values that people write, and that every node enforces as they are written.
 func clusterSteps() Steps { return Steps{CPU: quotaStep, Memory: scenarios.MiB} }
 
-// Of returns the step in millicores or bytes, 1 at least.
-func (s Steps) Of(r Resource) int64 {
+// of returns the step in millicores or bytes, 1 at least.
+func (s Steps) of(r Resource) int64 {
 	if r == CPU {
 		return max(int64(s.CPU), 1)
 	}
@@ -28,10 +28,10 @@ func (s Steps) Of(r Resource) int64 {
 }
 
 // Down returns the largest multiple of the step that does not exceed value.
-func (s Steps) Down(r Resource, value int64) int64 { return value - value%s.Of(r) }
+func (s Steps) Down(r Resource, value int64) int64 { return value - value%s.of(r) }
 
 // Up returns the least multiple of the step that is not below value.
-func (s Steps) Up(r Resource, value int64) int64 { return s.Down(r, value+s.Of(r)-1) }
+func (s Steps) Up(r Resource, value int64) int64 { return s.Down(r, value+s.of(r)-1) }
 
 // RoundUp returns the next round value (see Resource.RoundUp) that is a multiple of the step.
 func (s Steps) RoundUp(r Resource, x float64) int64 { return s.Up(r, r.RoundUp(x)) }

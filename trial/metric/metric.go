@@ -22,7 +22,7 @@ const (
 type Unit int
 
 const (
-	Number  Unit = iota // of a metric that is not in the table
+	number  Unit = iota // of a metric that is not in the table
 	Seconds             // "200ms"; scenarios.ParseSLO reads it for quantiles only
 	Ratio               // 0–1: "0.1%"
 	Count               // a whole number
@@ -63,5 +63,5 @@ func (n Name) Unit() Unit {
 			return m.Unit
 		}
 	}
-	return Number
+	return number
 }
