@@ -194,7 +194,7 @@ func TestLoopsFor(t *testing.T) {
 		{1e6, 1000, 1, 0, cores},
 		{1e6, 3, 3, 0, 1}, // a hit to each replica at a time
 		{0, 0, 1, 32, 1},
-		{0, 0, 1, 1 << 20, cores},
+		{0, 0, 1, 1 << 20, max(cores-1, 1)},
 	} {
 		plan := planFor("http://127.0.0.1", test.rate, time.Second)
 		plan.Traffic.MaxInFlight, plan.Addresses = test.inFlight, make([]string, test.addresses)

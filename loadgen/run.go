@@ -274,7 +274,9 @@ func loopsFor(plan Plan) int {
 		most = min(most, plan.Traffic.Connections)
 	}
 	if plan.Closed {
-		wanted, most = plan.Connections/connectionsPerLoop, plan.Connections
+		// A closed loop sleeps after a few replies, which is cheap only while a core is left for Go: see shortSleep.
+		wanted = plan.Connections / connectionsPerLoop
+		most = min(plan.Connections, runtime.GOMAXPROCS(0)-1)
 	}
 	return max(1, min(wanted, most, runtime.GOMAXPROCS(0)))
 }
