@@ -96,6 +96,12 @@ func (p *poll) sleep(timeout int, likely time.Duration) (int, error) {
 	return int(n), nil
 }
 
+// nap sleeps for less than shortSleep, without telling the Go scheduler. A signal may end the sleep early.
+func nap(length time.Duration) {
+	spec := unix.NsecToTimespec(int64(length))
+	_, _, _ = unix.RawSyscall(unix.SYS_NANOSLEEP, uintptr(unsafe.Pointer(&spec)), 0, 0)
+}
+
 // Any goroutine may call wake.
 func (p *poll) wake() {
 	_, _ = unix.Write(p.wakeup, []byte{1, 0, 0, 0, 0, 0, 0, 0}) // fails only if a wake-up is pending

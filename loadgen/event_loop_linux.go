@@ -34,6 +34,8 @@ type eventLoop struct {
 	toBegin int
 	opening *rate.Limiter
 	beginAt time.Duration
+	// gathers is true if the loop naps before it reads again, so that replies can gather.
+	gathers bool
 }
 
 // protocol puts the hits of an event loop on connections, and reads their replies.
@@ -83,6 +85,10 @@ func (l *eventLoop) run() error {
 		}
 		if l.finished(now) {
 			return nil
+		}
+		if l.gathers {
+			l.gathers = false
+			nap(gatherFor)
 		}
 		events, err := l.poll.wait(now, l.wakeAt(now), lastWait)
 		if err != nil {

@@ -43,6 +43,13 @@ type sharedConn struct {
 // server while the others have nothing to do.
 const longestBatch = 16
 
+// A closed loop with manyStreams in flight lets replies gather for a moment, if a reply takes a hundred times as long.
+// Otherwise the loop would wake up, read and write for every second reply, which costs more than all its other work.
+const (
+	manyStreams = 256
+	gatherFor   = 100 * time.Microsecond
+)
+
 func newHTTP2Loop(loop *eventLoop, methods []grpcMethod) *http2Loop {
 	l := &http2Loop{eventLoop: loop, pools: slices.Repeat([]streamPool{{limit: assumedStreams}}, len(loop.replicas))}
 	for i := range l.traffic.kinds {
@@ -222,8 +229,10 @@ func (l *http2Loop) ended(c *sharedConn, s *stream, err error, now time.Duration
 		return
 	}
 	l.record(&s.hit, outcome, now)
+	took := now - s.hit.sent
 	l.forget(s)
 	if hit, ok := l.follow(s.hit.replica, now); ok {
+		l.gathers = l.plan.Streams > 1 && l.inFlight >= manyStreams && took >= 100*gatherFor
 		l.beginOn(c, hit)
 	}
 }
