@@ -18,7 +18,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/release"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
-	"github.com/plimsoll/plimsoll/internal/store/newfile"
+	"github.com/plimsoll/plimsoll/internal/store/savefile"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -231,5 +231,5 @@ func (a *app) writeNew(path string, text []byte) error {
 		_, err := a.Out.Write(text)
 		return err
 	}
-	return newfile.Write(path, text)
+	return savefile.Create(path, text)
 }

@@ -1,11 +1,11 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -16,6 +16,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/store/savefile"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/loadgen/remote"
 	"github.com/plimsoll/plimsoll/reports"
@@ -226,7 +227,7 @@ func (a *app) writeLoad(output string, r loadgen.Result, margins []trial.Margin,
 			_, err = a.Out.Write(text)
 			return err
 		}
-		if err := os.WriteFile(output, text, 0o644); err != nil {
+		if err := savefile.Replace(output, text); err != nil {
 			written = fmt.Errorf("write the result: %w", err)
 		}
 	}
@@ -238,11 +239,15 @@ func writeHDRLog(file string, r loadgen.Result) error {
 	if file == "" {
 		return nil
 	}
-	f, err := os.Create(file)
+	var log bytes.Buffer
+	err := loadgen.WriteHDRLog(&log, r)
+	if err == nil {
+		err = savefile.Replace(file, log.Bytes())
+	}
 	if err != nil {
 		return fmt.Errorf("--hdr-log: %w", err)
 	}
-	return errors.Join(loadgen.WriteHDRLog(f, r), f.Close())
+	return nil
 }
 
 // judgeLoad: an invalid or interrupted load says nothing about SLOs.

@@ -16,6 +16,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
+	"github.com/plimsoll/plimsoll/internal/store/savefile"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
@@ -192,7 +193,7 @@ func writeFiles[T any](given []string, value T, formats map[string]func(io.Write
 			if err := formats[name](&b, value); err != nil {
 				all = errors.Join(all, fmt.Errorf("render %s: %w", path, err))
 			} else {
-				all = errors.Join(all, reportdir.WriteFile(path, b.Bytes()))
+				all = errors.Join(all, savefile.Replace(path, b.Bytes()))
 			}
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
+	"github.com/plimsoll/plimsoll/internal/store/savefile"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -49,7 +50,7 @@ func (c CheckConfig) findHigherValues(ctx context.Context, s *session, tested su
 		change.Values = found.Report.Result.Result.Settings
 		change.DiffFile = c.Diff
 		change.SearchTime = time.Since(began)
-		err = reportdir.WriteFile(c.Diff, []byte(change.Diff))
+		err = savefile.Replace(c.Diff, []byte(change.Diff))
 	}
 	checked.Report = redact.Value(s.Secrets, report)
 	return errors.Join(err, replaceReport(checked.Folder, checked.Report))

@@ -14,6 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/store/savefile"
 )
 
 // confirmedFile remembers the tests that get no commit of ours. It is at the top of the checkout, and has the lines of
@@ -142,7 +143,7 @@ func (c Config) recordInCheckout(tested memory) {
 	c.Noise = 0 // the user commits anyway
 	file, err := c.withConfirmed(tested)
 	if file.After != nil {
-		err = os.WriteFile(filepath.Join(c.Root, confirmedFile), file.After, 0o644)
+		err = savefile.Replace(filepath.Join(c.Root, confirmedFile), file.After)
 	}
 	if err != nil {
 		c.Say("warning: a later scan may undo this test: " + err.Error())

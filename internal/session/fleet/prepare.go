@@ -12,7 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/learn"
 	"github.com/plimsoll/plimsoll/internal/session/opener"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
-	"github.com/plimsoll/plimsoll/internal/store/newfile"
+	"github.com/plimsoll/plimsoll/internal/store/savefile"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -45,7 +45,7 @@ func prepareSearch(ctx context.Context, c subject.Config) (preparedSearch, error
 		if c.Learn {
 			return preparedSearch{}, subject.WithLack(errNoRequests, s.LoggedLack(tested.File.Traffic))
 		}
-		if err := newfile.Write(c.File, tested.Text); err != nil {
+		if err := savefile.Create(c.File, tested.Text); err != nil {
 			return preparedSearch{}, err
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
+	"github.com/plimsoll/plimsoll/internal/store/savefile"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
@@ -57,7 +58,8 @@ func (r *batch) save() error {
 	if err := errors.Join(reports.FleetJSON(&report, r.Report), reports.FleetHTML(&page, r.Report)); err != nil {
 		return err
 	}
-	return errors.Join(reportdir.WriteFile(filepath.Join(r.Dir, ReportName), report.Bytes()), reportdir.WriteFile(filepath.Join(r.Dir, PageName), page.Bytes()))
+	return errors.Join(savefile.Replace(filepath.Join(r.Dir, ReportName), report.Bytes()),
+		savefile.Replace(filepath.Join(r.Dir, PageName), page.Bytes()))
 }
 
 // resume finds the newest run over the same workloads, and takes over its row for each whose file is still the same.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/session/event"
-	"github.com/plimsoll/plimsoll/internal/store/newfile"
+	"github.com/plimsoll/plimsoll/internal/store/savefile"
 )
 
 // writeFiles writes the scenario file and its data files, and tells the user about them. It runs before the plan is
@@ -19,11 +19,11 @@ import (
 func (t *Traffic) writeFiles(tell event.Listener, confirmsPlan bool) error {
 	data := t.generateFiles()
 	for _, name := range slices.Sorted(maps.Keys(data)) {
-		if err := newfile.WritePrivate(t.dataPath(name), data[name]); err != nil {
+		if err := savefile.CreatePrivate(t.dataPath(name), data[name]); err != nil {
 			return err
 		}
 	}
-	if err := newfile.Write(t.path, t.Text); err != nil {
+	if err := savefile.Create(t.path, t.Text); err != nil {
 		return err
 	}
 	text := "wrote " + t.path + ": the next run reads it, also if you stop now. To start over, delete it"
@@ -68,5 +68,5 @@ func (t *Traffic) rewriteFile() error {
 	if err != nil || !bytes.Equal(saved, before) {
 		return fmt.Errorf("%s was changed meanwhile, so it does not get these changes", t.path)
 	}
-	return os.WriteFile(t.path, t.Text, 0o644)
+	return savefile.Replace(t.path, t.Text)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/store/savefile"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -174,7 +175,7 @@ func rewrite(path string, text []byte, was, now scenarios.File) ([]byte, error) 
 	if _, err := (Files{Warn: func(string) {}, Lenient: true}).Parse(path, text); err != nil {
 		return nil, err
 	}
-	return text, os.WriteFile(path, text, 0o644)
+	return text, savefile.Replace(path, text)
 }
 
 // WithForFile returns the values of --with for the key workload.with of the scenario file at path.

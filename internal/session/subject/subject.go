@@ -8,7 +8,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/sizing/choices"
-	"github.com/plimsoll/plimsoll/internal/store/newfile"
+	"github.com/plimsoll/plimsoll/internal/store/savefile"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -64,7 +64,7 @@ func (s *Subject) Save(tell event.Listener) {
 	if !s.Unsaved {
 		return
 	}
-	if err := newfile.Write(s.Path, s.Text); err != nil {
+	if err := savefile.Create(s.Path, s.Text); err != nil {
 		tell.Notice(err.Error())
 		return
 	}

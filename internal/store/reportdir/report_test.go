@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
+	"github.com/plimsoll/plimsoll/internal/store/savefile"
 )
 
 // dirWith has a stored run of each command, in this order.
@@ -32,7 +33,7 @@ func dirWith(t *testing.T, commands []runlog.Command) Dir {
 			must(err)
 			data, err := io.ReadAll(unpacked)
 			must(err)
-			must(WriteFile(filepath.Join(folder, file), data))
+			must(savefile.Replace(filepath.Join(folder, file), data))
 		}
 		must(d.PointLatest(folder))
 		must(d.ShowLog(folder, command))

@@ -12,6 +12,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/store/oldkeys"
+	"github.com/plimsoll/plimsoll/internal/store/savefile"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
@@ -29,7 +30,7 @@ func render(run reports.Run) (rendered, error) {
 func (r rendered) write(folders ...string) (err error) {
 	for _, folder := range folders {
 		for name, data := range r {
-			err = errors.Join(err, WriteFile(filepath.Join(folder, name), data))
+			err = errors.Join(err, savefile.Replace(filepath.Join(folder, name), data))
 		}
 	}
 	return err

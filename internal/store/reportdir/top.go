@@ -10,6 +10,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
+	"github.com/plimsoll/plimsoll/internal/store/savefile"
 )
 
 // The files of the newest run are also at the top of the directory, where scripts read them. They are real files, because a symbolic
@@ -42,7 +43,7 @@ func copyFile(from, to string) error {
 	if err != nil {
 		return err
 	}
-	return WriteFile(to, data)
+	return savefile.Replace(to, data)
 }
 
 // original is the file in the folder of a run that the one at the top stands for; empty if there is none.

@@ -1,4 +1,4 @@
-package reportdir
+package savefile
 
 import (
 	"crypto/rand"
@@ -8,16 +8,16 @@ import (
 	"path/filepath"
 )
 
-// WriteFile renames a finished file to path, with the mode that path had: nobody reads half a report. A pipe, a device or a link stays
-// what it is, and gets the text as from a shell.
-func WriteFile(path string, text []byte) error {
-	if err := writeFile(path, text); err != nil {
+// Replace writes text to a new file, and renames that file to path, so that a failure leaves the old content. The file
+// keeps its mode. A pipe, a device or a link stays what it is, and gets the text as from a shell.
+func Replace(path string, text []byte) error {
+	if err := replace(path, text); err != nil {
 		return fmt.Errorf("write %s: %w", path, err)
 	}
 	return nil
 }
 
-func writeFile(path string, text []byte) error {
+func replace(path string, text []byte) error {
 	was, err := os.Lstat(path)
 	if err == nil && !was.Mode().IsRegular() {
 		return os.WriteFile(path, text, 0o644)
