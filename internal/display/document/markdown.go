@@ -112,9 +112,3 @@ func Verbatim(language, text string) string {
 	}
 	return fence + language + "\n" + text + fence + "\n"
 }
-
-// Escape keeps text from acting as markup, HTML, a mention or a workflow command.
-func Escape(text string) string { return escapes.Replace(printable.Line(text)) }
-
-var escapes = strings.NewReplacer("&", "&amp;", "::", "&#58;&#58;", "<", "&lt;", ">", "&gt;", "|", "&#124;", "`", "&#96;",
-	"*", "&#42;", "_", "&#95;", "[", "&#91;", "]", "&#93;", "\\", "&#92;", "~", "&#126;", "@", "&#64;", "#", "&#35;", "$", "&#36;")
