@@ -90,15 +90,29 @@ func Combine(s Snapshot, m *Measured, hits string) *Combination {
 	return &c
 }
 
-func (c *Combination) scaleOut(s Snapshot, m *Measured) {
+// patchedHPAs returns the workload's own HPAs, and then those of KEDA. A suggestion is a patch for the first one.
+func (s Snapshot) patchedHPAs() []HPA {
 	own := ownHPAs(s.HPAs)
 	for _, o := range s.ScaledObjects {
 		own = append(own, o.HPA)
 	}
+	return own
+}
+
+// toleranceOf returns how far above its target the suggested HPA begins to act. A patch keeps the owner's tolerance.
+func toleranceOf(own []HPA) float64 {
+	if len(own) == 0 {
+		return hpaTolerance
+	}
+	return own[0].tolerance()
+}
+
+func (c *Combination) scaleOut(s Snapshot, m *Measured) {
+	own := s.patchedHPAs()
 	c.setTarget(own, m)
 	c.setBounds(own, s.Workload.Replicas, m)
 	if c.Lead != nil {
-		c.predict(m)
+		c.predict(m, toleranceOf(own))
 	}
 	var lost string
 	if m.worker != nil {
@@ -123,7 +137,8 @@ func (c *Combination) scaleOut(s Snapshot, m *Measured) {
 // setTarget leaves room for the load to rise while one more Pod starts. For a planned rise there are so many replicas at least that half of
 // each Pod is enough for that.
 func (c *Combination) setTarget(own []HPA, m *Measured) {
-	c.Min, c.Target = 1, c.Limit/(1+hpaTolerance)
+	tolerance := toleranceOf(own)
+	c.Min, c.Target = 1, c.Limit/(1+tolerance)
 	if len(own) > 0 {
 		c.Min = max(1, own[0].Min)
 	}
@@ -132,7 +147,7 @@ func (c *Combination) setTarget(own []HPA, m *Measured) {
 		return
 	}
 	c.Lead = new(leadTime(*m.Startup))
-	c.Target = c.Limit / (1 + hpaTolerance + c.Lead.Seconds()/doubling.Seconds())
+	c.Target = c.Limit / (1 + tolerance + c.Lead.Seconds()/doubling.Seconds())
 	if m.Rise == 0 {
 		return
 	}
@@ -143,7 +158,7 @@ func (c *Combination) setTarget(own []HPA, m *Measured) {
 	needed := int(math.Ceil(during / (c.Limit * (1 - leastTarget*(1+hpaTolerance)))))
 	least := max(c.Min, needed, ReplicasFor(m.Loads.Minimum, c.Limit, 1, math.MaxInt32))
 	if least < peak {
-		c.Min, c.Target = least, targetHits(c.Limit, m.Rise, least, *c.Lead, hpaTolerance)
+		c.Min, c.Target = least, targetHits(c.Limit, m.Rise, least, *c.Lead, tolerance)
 		return
 	}
 	c.Min = max(c.Min, peak)
@@ -183,8 +198,8 @@ func (c *Combination) setBounds(own []HPA, now *int, m *Measured) {
 	c.Max = max(c.Max, c.Min+1)
 }
 
-func (c *Combination) predict(m *Measured) {
-	c.FastestRise = new(fastestRise(c.Limit, c.Target, c.Min, *c.Lead, hpaTolerance))
+func (c *Combination) predict(m *Measured, tolerance float64) {
+	c.FastestRise = new(fastestRise(c.Limit, c.Target, c.Min, *c.Lead, tolerance))
 	c.Predictive = fmt.Sprintf("One more Pod is Ready %s after the load rises (metric %s, sync %s, start %s). With %s the suggested HPA can follow a load that rises by %s/s each minute",
 		units.Time(*c.Lead), units.Time(metricsAge), units.Time(hpaSync), units.Startup(*m.Startup), units.Count(c.Min, "Pod"), units.Number(60**c.FastestRise))
 	switch {

@@ -72,6 +72,24 @@ func TestCombineChangesWhatIsThere(t *testing.T) {
 	}
 }
 
+func TestASuggestionActsInTimeWithTheOwnersTolerance(t *testing.T) {
+	for _, tolerance := range []float64{0, 0.5, 1.5} {
+		for _, rise := range []float64{0, 1} {
+			m := derived(300, 400, 77*mi, 96*mi).rising(rise)
+			m.Loads = Loads{Peak: 900}
+			s := app().hpa(trial.CPU, 50)
+			s.HPAs[0].UpTolerance = &tolerance
+			c := Combine(s, m, HitsMetric)
+			actsAt := c.Target * (1 + tolerance)
+			whenReady := actsAt + rise*c.Lead.Seconds()/float64(c.Min)
+			if actsAt <= c.Limit/2 || whenReady > c.Limit+1e-9 {
+				t.Errorf("tolerance %v, rise %v: the HPA acts at %.1f/s, and a Pod of %v/s then gets up to %.1f/s",
+					tolerance, rise, actsAt, c.Limit, whenReady)
+			}
+		}
+	}
+}
+
 // The planned load decides how many Pods there are at least, and how early the next one starts.
 func TestCombineIsInTime(t *testing.T) {
 	for _, c := range []struct {
