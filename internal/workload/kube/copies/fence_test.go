@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	core "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/fence"
@@ -26,6 +27,23 @@ func TestEveryPodOfATestIsBehindTheFence(t *testing.T) {
 		}
 		if class := kubernetes.QoS(pod.Spec); class != want {
 			t.Errorf("Pod %d is %s, want %s", i, class, want)
+		}
+	}
+}
+
+// The controller of EKS compares the rules of a policy with the selector of a Service, and not with the Pods' labels.
+func TestARuleOfTheFenceMatchesTheSelectorOfEachTwin(t *testing.T) {
+	k := withDatabase("env: [{name: DB_HOST, value: db}]").mustOpen(t)
+	if err := k.Enclose(t.Context(), Fence{Name: "ours"}); err != nil || len(k.twins) == 0 {
+		t.Fatalf("%d twins: %v", len(k.twins), err)
+	}
+	rule := labels.SelectorFromSet(fence.Policy("ours").Spec.Egress[0].To[0].PodSelector.MatchLabels)
+	db := k.throwaways[0]
+	pod := linked(t, k, db.manifest, db.settings, db.index)
+	for _, twin := range k.twins {
+		selector := labels.Set(k.twinSelector(twin))
+		if !rule.Matches(selector) || !selector.AsSelector().Matches(labels.Set(pod.Labels)) {
+			t.Errorf("a twin selects %v, the fence allows %v, and the database has %v", selector, rule, pod.Labels)
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"github.com/plimsoll/plimsoll/internal/kubernetes/fence"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
@@ -36,6 +37,16 @@ func (k *Copy) twinName(n int) string {
 	return fmt.Sprintf("plimsoll-copy-%s-%d", strings.ToLower(k.Run()), n)
 }
 
+// twinSelector returns the selector of the twin Service. Behind a fence it also has the fence's label, because the
+// network plugin of EKS allows a Service's address only if a rule of the fence matches that Service's own selector.
+func (k *Copy) twinSelector(t *twin) map[string]string {
+	selector := map[string]string{t.label: t.name}
+	if k.fence != nil {
+		selector[fence.Label] = k.fence.Name
+	}
+	return selector
+}
+
 // createTwin creates the twin Service and stores its address. The copy owns the twin, so that the cluster deletes the
 // twin with the copy.
 func (k *Copy) createTwin(ctx context.Context, t *twin, dryRun ...string) error {
@@ -46,7 +57,7 @@ func (k *Copy) createTwin(ctx context.Context, t *twin, dryRun ...string) error 
 			OwnerReferences: k.asOwner(),
 		},
 		Spec: core.ServiceSpec{
-			Selector: map[string]string{t.label: t.name}, Ports: t.Ports,
+			Selector: k.twinSelector(t), Ports: t.Ports,
 			SessionAffinity: t.Service.Spec.SessionAffinity, PublishNotReadyAddresses: true,
 		},
 	}
