@@ -13,7 +13,7 @@ func (b bench) closedRows(ctx context.Context) []row {
 	for _, connections := range []int{32, 256} {
 		name := fmt.Sprintf("CPU per hit, closed loop, %d connections", connections)
 		costs := b.alternate(ctx, job{url: b.url, length: b.closedLength, connections: connections}, plimsoll, wrk, tool{"the floor", runFloor})
-		rows = append(rows, compared(name, costs[0], costs[1], 0.8), compared(name, costs[0], costs[2], 1.2))
+		rows = append(rows, compared(name, costs[0], costs[1], 0.9), compared(name, costs[0], costs[2], 1.2))
 	}
 	return rows
 }
@@ -25,7 +25,7 @@ func (b bench) streamRows(ctx context.Context) []row {
 	for _, streams := range []int{1, 32} {
 		j := job{url: b.urlHTTP2, length: b.closedLength, connections: 32, streams: streams, protocol: http2}
 		costs := b.alternate(ctx, j, plimsoll, tool{"h2load", runH2load})
-		rows = append(rows, compared(fmt.Sprintf("CPU per hit, HTTP/2, closed loop, 32 connections, streams on each: %d", streams), costs[0], costs[1], 1))
+		rows = append(rows, compared(fmt.Sprintf("CPU per hit, HTTP/2, closed loop, 32 connections, streams on each: %d", streams), costs[0], costs[1], 0.8))
 	}
 	return rows
 }
