@@ -22,11 +22,8 @@ change at any time.
 |---|---|
 `
 
-const formatsEnd = "\nWhen `report` writes an old run again, it uses today's keys. " +
-	"If the run has values whose keys have no successor, they\n" +
-	"stand under `retired`, each by its old path, as in `{\".result.sigma_ln\": 0.042}`. " +
-	"A new run has no such key.\n" +
-	"`--resume` continues only the runs of the same build, which it knows by the SHA-256 of the program.\n" +
+const formatsEnd = "\n`--resume` continues only the runs of the same build, " +
+	"which it knows by the SHA-256 of the program.\n" +
 	"\nThis data has no version:\n\n" +
 	"- the annotations `plimsoll.dev/skip` and `plimsoll.dev/min-requests`\n" +
 	"- the JSON of `load`, `preflight` and `compare`, the CSV of `scan` and of fleets, and the file of `--hdr-log`\n" +

@@ -1,6 +1,7 @@
 package reference
 
 import (
+	_ "embed"
 	"path/filepath"
 	"testing"
 
@@ -15,9 +16,13 @@ const pageHead = `# Thresholds, limits, formats and roles
 <!-- Written by test/docs/reference. Change the constants, their comments or the roles, and run: make golden -->
 `
 
+//go:embed old_keys.md
+var oldKeys string
+
 // TestReference fails if docs/reference.md differs from what the source says.
 func TestReference(t *testing.T) {
 	s := &source{t: t, packages: map[string]map[string]definition{}}
-	page := pageHead + thresholdsSection(s) + limitsSection(s) + formatsSection(s) + rolesSection(t)
+	page := pageHead + thresholdsSection(s) + limitsSection(s) + formatsSection(s) + "\n" + oldKeys +
+		rolesSection(t)
 	golden.Check(t, filepath.Join(root, "docs", "reference.md"), page)
 }
