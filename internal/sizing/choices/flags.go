@@ -38,7 +38,7 @@ func All() []Flag {
 			fromFile + ", or 30s)",
 		get:       func(t scenarios.Tuning) string { return t.PileUp.Stall.String() },
 		set:       setStall,
-		mayChange: func(t scenarios.Tuning, _ string) bool { return hasNoPileUp(t) && t.MemoryLimit != "" },
+		mayChange: func(t scenarios.Tuning, _ string) bool { return hasNoPileUp(t) },
 	}, {
 		Name: "pile-up", Type: "bool", Default: "true",
 		Usage: "let requests pile up in the copy, to test its memory limit; " +
@@ -60,8 +60,7 @@ func All() []Flag {
 	}}
 }
 
-// hasNoPileUp reports whether no requests can wait in the workload, as in a Job. The tuning of a search that an early
-// release has begun looks the same, but has no MemoryLimit either.
+// hasNoPileUp reports whether no requests can wait in the workload, as in a Job.
 func hasNoPileUp(t scenarios.Tuning) bool { return t.PileUp == scenarios.PileUp{} }
 
 // setMemoryLimit puts the value of --memory-limit into t.

@@ -11,6 +11,7 @@ import (
 
 // ConvertRecord returns a record of an old run log in today's shape. It adds the values without a successor to r, under
 // the paths that they have in the run's report. trials and extraTrials count those that the log has before the record.
+// It returns nil for the record by which a later release has said that it goes on with the log: see FillHeadroom.
 func (r Retired) ConvertRecord(encoded []byte, trials, extraTrials int) ([]byte, error) {
 	decoded, err := packed.DecodeUntyped(encoded)
 	if err != nil {
@@ -18,6 +19,8 @@ func (r Retired) ConvertRecord(encoded []byte, trials, extraTrials int) ([]byte,
 	}
 	record, _ := decoded.(object)
 	switch step, isResult := record["result"].(object); {
+	case record["format_version"] != nil && record["header"] == nil:
+		return nil, nil
 	case record["trial"] != nil: // the search went on, so its result and the extra trials no longer count
 		r.forget(".result.")
 		r.forget(".extra_trials[")

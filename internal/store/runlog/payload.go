@@ -19,8 +19,6 @@ type payload struct {
 	Result      *trial.Step  `json:"result,omitempty"`
 	Coexistence []byte       `json:"beside,omitempty"`
 	Report      []byte       `json:"report,omitempty"`
-	// Format is that of the records that follow. Only a log that a later build has resumed has such a record.
-	Format int `json:"format_version,omitempty"`
 }
 
 func encode(p payload) ([]byte, error) {
@@ -35,7 +33,7 @@ func decode(b []byte) (p payload, err error) {
 	if err := packed.Decode(b, &p); err != nil {
 		return payload{}, err
 	}
-	set := count(p.Header != nil, p.Trial != nil, p.Extra != nil, p.Result != nil, len(p.Coexistence) > 0, len(p.Report) > 0, p.Format != 0)
+	set := count(p.Header != nil, p.Trial != nil, p.Extra != nil, p.Result != nil, len(p.Coexistence) > 0, len(p.Report) > 0)
 	if set != 1 {
 		return payload{}, fmt.Errorf("a record must hold one thing, such as a header, a trial or a result, but this one holds %d", set)
 	}
@@ -89,6 +87,10 @@ func assemble(payloads [][]byte) (c Contents, end int, err error) {
 			if b, err = c.Retired.ConvertRecord(b, len(c.Trials), len(c.Extra)); err != nil {
 				return c, i, err
 			}
+			if b == nil && i > 0 {
+				c.Retired.FillHeadroom(&c.Header.File.Tuning, &c.Header.Goal.Tuning)
+				continue
+			}
 		}
 		p, err := decode(b)
 		if err == nil {
@@ -112,13 +114,6 @@ func (c *Contents) add(p payload, i int) error {
 		return fmt.Errorf("the header names format %d, but formats begin at 1", p.Header.Format)
 	case p.Header != nil:
 		c.Header = *p.Header
-	case p.Format > formatVersion:
-		return fmt.Errorf("%w: it was resumed in format %d; this one reads up to %d", errNewerFormat, p.Format, formatVersion)
-	case p.Format != 0 && p.Format <= c.Header.Format:
-		return fmt.Errorf("format %d follows format %d, but a log can only go on in a newer one", p.Format, c.Header.Format)
-	case p.Format != 0:
-		c.Retired.FillHeadroom(&c.Header.File.Tuning, &c.Header.Goal.Tuning)
-		c.Header.Format = p.Format
 	case p.Trial != nil && p.Trial.Number != len(c.Trials)+1:
 		return fmt.Errorf("trial %d where trial %d belongs", p.Trial.Number, len(c.Trials)+1)
 	case p.Trial != nil:
