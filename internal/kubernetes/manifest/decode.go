@@ -137,7 +137,8 @@ func (d *document) yamlError(err error) error {
 		return err
 	}
 	if load, is := errors.AsType[*nodes.LoadError](err); is {
-		at = lineError{max(load.Mark.Line, 1), "not YAML: " + load.Message}
+		lastLine := bytes.Count(bytes.TrimSuffix(d.text, []byte("\n")), []byte("\n")) + 1 // the text may end too early
+		at = lineError{min(max(load.Mark.Line, 1), lastLine), "not YAML: " + load.Message}
 	} else if found := yamlLine.FindStringSubmatch(at.text); found != nil {
 		line, _ := strconv.Atoi(found[1]) // 0 if it names none
 		at = lineError{max(line, 1), "not YAML: " + found[2]}
