@@ -54,7 +54,8 @@ const (
 
 func (i outcomeIndex) outcome() Outcome {
 	return [outcomeCount]Outcome{
-		OK, UnexpectedStatus, UnexpectedBody, connectionRefused, connectionReset, Timeout, droppedAtCap, Late, unfinishedAtEnd, invalidReply, tlsFailure,
+		OK, UnexpectedStatus, UnexpectedBody, connectionRefused, connectionReset, Timeout, droppedAtCap, Late,
+		unfinishedAtEnd, invalidReply, tlsFailure,
 		unresolvedName, generatorExhausted, Failed,
 	}[i]
 }

@@ -20,7 +20,8 @@ const (
 )
 
 func functionNames() []string {
-	return []string{string(urlPathFunction), string(urlQueryFunction), string(formFunction), string(jsonFunction), string(Base64Decode), string(rawFunction)}
+	return []string{string(urlPathFunction), string(urlQueryFunction), string(formFunction), string(jsonFunction),
+		string(Base64Decode), string(rawFunction)}
 }
 
 // Append allocates only if dst must grow. Base64Decode leaves out what it can't decode.

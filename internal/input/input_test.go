@@ -71,7 +71,8 @@ func TestEveryWayToSaveGivesTheSameText(t *testing.T) {
 			t.Fatal(name, err)
 		}
 		got, err := io.ReadAll(stream)
-		lines := strings.NewReplacer("\r\n", "\n", "\n\ufeff", "\n").Replace(string(got)) // a stream keeps its line ends
+		// A stream keeps its line ends.
+		lines := strings.NewReplacer("\r\n", "\n", "\n\ufeff", "\n").Replace(string(got))
 		if errors.Join(err, stream.Close()) != nil || lines != clean {
 			t.Errorf("%s, as a stream: %.40q, %v", name, got, err)
 		}

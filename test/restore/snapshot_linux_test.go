@@ -40,7 +40,7 @@ func newCamera(client dynamic.Interface, cluster discovery.DiscoveryInterface) (
 	}
 	c := camera{client: client}
 	for resource := range found {
-		// Events tell what happened, and are kept for an hour; Endpoints are deprecated, and made of EndpointSlices.
+		// Events tell what happened, and are kept for an hour; Endpoints are made of EndpointSlices.
 		if resource.Resource != "events" && resource.Resource != "endpoints" {
 			c.resources = append(c.resources, resource)
 		}

@@ -87,5 +87,6 @@ func filesOf(pid int) []string {
 	for _, m := range mappings {
 		paths = append(paths, m.Pathname)
 	}
-	return slices.DeleteFunc(paths, func(path string) bool { return !filepath.IsAbs(path) }) // such as "socket:[7]" or "[heap]"
+	// A path that is not absolute is like "socket:[7]" or "[heap]".
+	return slices.DeleteFunc(paths, func(path string) bool { return !filepath.IsAbs(path) })
 }

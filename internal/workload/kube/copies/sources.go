@@ -262,7 +262,7 @@ func (k *Copy) createTemporary(ctx context.Context, owner objects.Object, dryRun
 // manifests have it. If only the manifests have the account, it returns the account as absent, and changes spec to use
 // the namespace's default account, because a test creates no account and grants no rights.
 func (k *Copy) chooseAccount(ctx context.Context, spec map[string]any) (absent string, missing []string) {
-	// The field serviceAccount is a deprecated alias, which the API server still accepts.
+	// The field serviceAccount is an old name of serviceAccountName, which the API server still accepts.
 	name := cmp.Or(objects.Of(spec).Text("serviceAccountName"), objects.Of(spec).Text("serviceAccount"))
 	if name == "" {
 		return "", nil
