@@ -141,7 +141,7 @@ func (o outputs) validate() error {
 // deliver writes the result to standard output, saves it in the folder of the run, and writes the files asked for and the summary for
 // GitHub Actions. If one fails, the others are still written. save may be nil.
 func (a *app) deliver(run reports.Run, o outputs, save func(folder string, run reports.Run) error) error {
-	if a.settings.ReportDir != defaultReportDir {
+	if a.settings.ReportDir != reportdir.Default {
 		run.Saved.Directory = a.settings.ReportDir
 	}
 	formats := a.formats(o.HelmPath)

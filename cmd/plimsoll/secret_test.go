@@ -75,8 +75,9 @@ func TestSecretReachesNoOutput(t *testing.T) {
 	if got.Code != 0 {
 		t.Fatalf("exit code %d\n%s%s", got.Code, got.Out, got.Err)
 	}
-	if n, want := holdsNoSecret(t, got, dir), 7+len(formats); n != want {
-		t.Errorf("%d files were written, want %d: the log and two reports in two places, the summary and every format", n, want)
+	if n, want := holdsNoSecret(t, got, dir), 8+len(formats); n != want {
+		const all = "the log and two reports in two places, .gitignore, the summary and every format"
+		t.Errorf("%d files were written, want %d: %s", n, want, all)
 	}
 }
 
@@ -108,7 +109,8 @@ func TestSecretReachesNoOutputOfACheck(t *testing.T) {
 			if got.Code != c.code || !strings.Contains(got.Out+got.Err, c.says) {
 				t.Errorf("exit code %d, want %d\n%s%s", got.Code, c.code, got.Out, got.Err)
 			}
-			want := 7 + len(checkFormats()) // the log and two reports in two places, the summary and every format
+			// The log and two reports in two places, .gitignore, the summary and every format.
+			want := 8 + len(checkFormats())
 			if c.code == 3 {
 				want = 1 // it ran nothing, and the comment says why
 			}

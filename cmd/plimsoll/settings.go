@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/viper"
 
 	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 )
 
 // settings are the tool's own. Flags override PLIMSOLL_*, then the settings file, then defaults.
@@ -28,11 +29,9 @@ type settings struct {
 	Plain bool
 }
 
-const defaultReportDir = "plimsoll-report"
-
 func (s *settings) register(root *cobra.Command) {
 	f := root.PersistentFlags()
-	f.String("report-dir", defaultReportDir, "`directory` for reports; each run gets a folder")
+	f.String("report-dir", reportdir.Default, "`directory` for reports; each run gets a folder")
 	f.String("color", "auto", "`when` to use colours: auto, always or never")
 	f.Bool("no-color", false, "the same as --color never")
 	f.BoolP("quiet", "q", false, "no progress, only results and errors")

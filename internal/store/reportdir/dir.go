@@ -28,9 +28,13 @@ const (
 	latestName = "latest"
 )
 
-// Create makes the directory, so that a run learns early if it can't.
+// Create makes the directory, so that a run learns early if it can't. Git ignores the reports in the directory.
 func (d Dir) Create() error {
-	if err := os.MkdirAll(string(d), 0o755); err != nil {
+	err := os.MkdirAll(string(d), 0o755)
+	if err == nil {
+		err = d.keepOutOfGit()
+	}
+	if err != nil {
 		return fault.BadInput(fmt.Errorf("--report-dir: %w", err))
 	}
 	return nil
@@ -50,6 +54,9 @@ func (d Dir) New() (folder string, err error) {
 	for n := 2; errors.Is(err, os.ErrExist); n++ { // another run began in the same second
 		folder = fmt.Sprintf("%s-%d", began, n)
 		err = os.Mkdir(folder, 0o755)
+	}
+	if err == nil {
+		err = d.keepRunOutOfGit(folder)
 	}
 	if err != nil {
 		return "", fault.BadInput(fmt.Errorf("--report-dir: %w", err))
