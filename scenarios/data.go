@@ -1,7 +1,9 @@
 package scenarios
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"regexp"
 	"slices"
 	"strings"
@@ -102,6 +104,9 @@ func (r *reader) readData(h *Hit, wanted []string) {
 	}
 	n := r.at(&h.Data)
 	text, err := r.env.readText(n.Value, input.MaxDataFile)
+	if errors.Is(err, fs.ErrNotExist) && IsRecorded(n.Value) {
+		err = fmt.Errorf(missingRecorded, r.env.path(n.Value))
+	}
 	if err != nil {
 		r.failed[&h.Data] = !r.problem(n, "%s", err)
 		return

@@ -112,6 +112,8 @@ func Read(name string, src []byte, env Environment) (File, error) {
 type Environment struct {
 	// Dir is where relative paths start; empty: the current folder.
 	Dir string
+	// RecordedDir replaces Dir for the files of a RecordedFolder, which another checkout lacks. It may be empty.
+	RecordedDir string
 	// LookupEnv is like os.LookupEnv; nil: no variable is set.
 	LookupEnv func(name string) (string, bool)
 	// Unset is called for each unset environment variable that a header, body or variable names; its value is then
@@ -133,6 +135,9 @@ func (e Environment) lookup(name string) (string, bool) {
 func (e Environment) path(path string) string {
 	if path == "" || filepath.IsAbs(path) {
 		return path
+	}
+	if e.RecordedDir != "" && IsRecorded(path) {
+		return filepath.Join(e.RecordedDir, path)
 	}
 	return filepath.Join(e.Dir, path)
 }

@@ -59,8 +59,9 @@ With --prometheus-url it takes a workload's peak rate of the last two weeks,
 and its mix of routes if the metrics have one.
 
 With --from it takes requests, their shares and the rates from access logs or HAR
-files, or requests alone from an OpenAPI document or curl commands. It says what it
-left out, guessed or changed.`,
+files, or requests alone from an OpenAPI document or curl commands. It leaves out
+writes, actions and health checks, and says what it left out, guessed or changed.
+Recorded values go into plimsoll-recorded/, which Git ignores.`,
 		Example: `  plimsoll init deploy/web -n shop -o web.yaml
   plimsoll init deploy/worker --worker celery -o worker.yaml
   plimsoll init -o scenarios.yaml -- bin/myservice --listen '127.0.0.1:${PORT}'
@@ -123,7 +124,11 @@ left out, guessed or changed.`,
 				return a.initAnyStage(c.Context(), stage, config, args, afterDash(c))
 			}
 			if len(from.files) > 0 {
-				return a.initRecorded(from, out, args, func(args []string) ([]byte, error) {
+				if len(args) == 0 && !config.Docker.Given() {
+					return usage(errors.New("--from needs a target, because the recorded host may be production; " +
+						"add a URL, deploy/NAME, manifests, or -- and a command"))
+				}
+				return a.initRecorded(from, out, args, func() ([]byte, error) {
 					return a.initText(c.Context(), config, c.ArgsLenAtDash() == 0, args, out, func(path string) string { return path }) // its hit is replaced
 				})
 			}

@@ -46,7 +46,11 @@ func (a *app) initAnyStage(ctx context.Context, o stageOptions, c session.Config
 		if err := o.refuseClusterFlags(c); err != nil {
 			return err
 		}
-		text, err := a.initStage(o, ci.Service{File: cmp.Or(c.File, subject.DefaultFile), Build: shellLine(args)})
+		file := cmp.Or(c.File, subject.DefaultFile)
+		if err := pipeline.CheckData(file); err != nil {
+			return err
+		}
+		text, err := a.initStage(o, ci.Service{File: file, Build: shellLine(args)})
 		if err != nil {
 			return err
 		}

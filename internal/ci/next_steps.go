@@ -43,7 +43,8 @@ func (r Release) NextSteps(host string) string {
 			"   an access token with the role Developer and the scope api.", "Include the pipeline in .gitlab-ci.yml.")
 		require = `Turn on "Pipelines must succeed", so that limits` + r.suffix() + " blocks a merge."
 	}
-	steps = append(steps, "Commit the pipeline, and "+r.File+" with the files that it names.", require)
+	commit := "Commit the pipeline and " + r.File + ". Commit a file that it names only if the values there are made up."
+	steps = append(steps, commit, require)
 	for i := range steps {
 		steps[i] = fmt.Sprintf("%d. %s", i+1, steps[i])
 	}

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/plimsoll/plimsoll/test/support/staged"
 )
 
 // planted is a generated log, and what was hidden in it.
@@ -80,6 +82,7 @@ func plant(seed uint64) *planted {
 	p.add(20, "", always("GET /feed?u="+p.token()))
 	p.add(20, "", always("GET /files/"+p.token()+"/raw"))
 	p.add(20, "", always("POST /hooks/"+p.token()))
+	p.add(20, "", always("GET /customers/"+p.value(p.word())+"/orders"))
 	p.add(2, "", always("GET /members/"+p.value(p.word())))
 
 	for _, place := range []string{"/", "/admin/", "/api/", "/category/", "/people/", "/orders/", "/orders/7/",
@@ -175,7 +178,7 @@ func TestNothingIsSentUnseenAndNoValueIsReported(t *testing.T) {
 					t.Errorf("the copy got nothing under %s:\n%s", route, plan)
 				}
 			}
-			public += l.told.String()
+			public += l.told.String() + fmt.Sprint(staged.Files(t, l.dir))
 			for _, value := range log.values {
 				if at := strings.Index(public, value); at >= 0 {
 					t.Fatalf("%s is public: %q", value, public[max(at-200, 0):at+len(value)])

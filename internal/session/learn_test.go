@@ -151,8 +151,8 @@ func (l learner) test(t *testing.T, c *loggingCopy, answer http.HandlerFunc) *Re
 	return result
 }
 
-// public is all that may reach Git or a CI job: the scenario file, the names of the files, the reports and the run
-// logs.
+// public is all that may reach Git or a CI job: the scenario file, the names of the files, the reports, the
+// comment and the run logs.
 func (l learner) public(t *testing.T, result *Result) string {
 	t.Helper()
 	var all bytes.Buffer
@@ -168,7 +168,7 @@ func (l learner) public(t *testing.T, result *Result) string {
 		return appendFile(&all, path)
 	})
 	err = errors.Join(err, reports.Verbose(&all, result.Report, nil), reports.JSON(&all, result.Report),
-		reports.HTML(&all, result.Report))
+		reports.HTML(&all, result.Report), reports.Comment(&all, result.Report))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -193,7 +193,7 @@ func shopLog() (lines []logged) {
 
 func TestLearnedFilesAreWrittenBeforeThePlan(t *testing.T) {
 	l := learnFrom(t, shopLog(), "20")
-	data := filepath.Join(l.dir, "web.plimsoll-orders-id.csv")
+	data := filepath.Join(l.dir, scenarios.RecordedFolder, "web.plimsoll-orders-id.csv")
 	info, err := os.Stat(data)
 	if err != nil || info.Mode().Perm() != 0o600 && runtime.GOOS != "windows" {
 		t.Fatalf("%v, %v", info, err)

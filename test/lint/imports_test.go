@@ -34,7 +34,7 @@ var mayImport = map[string][]string{
 	"workload/kube/load":   {"fault", "scenarios", "loadgen", "kubernetes", "kubernetes/agent", "session/runner"}, // no workload: one load may serve several
 	"yamledit":             {"input"},
 	"apply/gitops/sources": {"autoscaling", "render", "sizing/runtimes", "trial", "yamledit"},
-	"input/recorded":       {"input", "scenarios", "display/units"},
+	"input/recorded":       {"input", "scenarios", "display/units", "store/savefile"},
 	"trial/metric":         {},
 	"scenarios":            {"input", "trial/metric", "queue/brokers"},
 	"":                     {}, // the example that is built in
@@ -119,8 +119,8 @@ var mayImport = map[string][]string{
 		"production/prometheus", "production/traffic", "scenarios", "session/cluster", "session/event",
 		"session/survey", "session/testbed", "sizing/policy", "store/runlog", "trial", "workload/kube/deployed",
 		"workload/kube/monitoring"},
-	"session/learn": {"display/redact", "display/units", "fault", "input", "production", "production/traffic",
-		"reports", "scenarios", "session/event", "session/evidence", "store/savefile", "trial"},
+	"session/learn": {"display/redact", "display/units", "fault", "input", "input/recorded", "production",
+		"production/traffic", "reports", "scenarios", "session/event", "session/evidence", "store/savefile", "trial"},
 	"session/verify": {"display/redact", "display/units", "fault", "kubernetes", "production", "reports",
 		"scenarios", "session/event", "session/evidence", "session/subject", "sizing/policy", "store/reportdir",
 		"trial", "workload/kube/deployed", "workload/kube/serving"},

@@ -35,6 +35,8 @@ type call struct {
 	secretBody bool
 	// name makes it a hit of its own; empty: it is grouped by its path.
 	name string
+	// operation is nil unless an OpenAPI document describes the call.
+	operation *operation
 	// leftOut is why it can't be a hit; empty: it can. unsent is true if the service never saw it.
 	leftOut remark
 	unsent  bool
@@ -62,6 +64,16 @@ func (c *call) remark(r remark, name string) {
 }
 
 func (c *call) writes() bool { return !isRead(c.method) }
+
+// meantMethod returns the method that the service acts on, which a header may name in place of the request's own.
+func (c *call) meantMethod() string {
+	for _, name := range []string{"X-HTTP-Method-Override", "X-HTTP-Method", "X-Method-Override"} {
+		if h := c.header(name); h != nil && Reads(c.method) {
+			return strings.ToUpper(h.value)
+		}
+	}
+	return c.method
+}
 
 func isRead(method string) bool {
 	return method == http.MethodGet || method == http.MethodHead || method == http.MethodOptions

@@ -53,6 +53,7 @@ func (t *Traffic) readCurl(from io.Reader) error {
 			return fmt.Errorf("line %d: %w", command.line, err)
 		}
 		for _, c := range calls {
+			t.markMonitor(&c)
 			t.add(c)
 		}
 	}

@@ -8,9 +8,10 @@ import (
 func TestCurl(t *testing.T) {
 	t.Chdir(t.TempDir())
 	writeFile(t, "body.txt", "a=1\r\nb")
-	for _, c := range []struct{ command, request, body, header, url string }{
-		{command: "$ curl -sSL shop.test/a?b=1 | jq .", request: "GET /a?b=1", url: "http://shop.test"},
-		{command: "curl -XPUT --url=https://shop.test:8443/a -d a=1 -d b=2", request: "PUT /a", body: "a=1&b=2", header: "content-type: " + formType, url: "https://shop.test:8443"},
+	for _, c := range []struct{ command, request, body, header string }{
+		{command: "$ curl -sSL shop.test/a?b=1 | jq .", request: "GET /a?b=1"},
+		{command: "curl -XPUT --url=https://shop.test:8443/a -d a=1 -d b=2", request: "PUT /a", body: "a=1&b=2",
+			header: "content-type: " + formType},
 		{command: "curl -G shop.test/a?x=1 -d y=2 --data-urlencode 'q=R&D'", request: "GET /a?x=1&y=2&q=R%26D"},
 		{command: "curl -I --no-location shop.test", request: "HEAD /"},
 		{command: `curl shop.test --json "{\"a\": \"\$1\n\"}"`, request: "POST /", body: `{"a": "$1\n"}`, header: "accept: application/json"},
@@ -21,14 +22,15 @@ func TestCurl(t *testing.T) {
 		{command: "curl shop.test --data-binary @body.txt", request: "POST /", body: "a=1\r\nb"},
 		{command: "curl shop.test/a -T body.txt", request: "PUT /a", body: "a=1\r\nb"},
 		{command: `curl shop.test -F 'note="one"'`, request: "POST /", body: multipartOf("plimsoll-boundary-7d1c0e52", "note", "one")},
-		{command: "#!/bin/sh\nBASE=https://shop.test\ncurl \"${BASE}/a\" -H 'Host: b.test'", request: "GET /a", header: "host: b.test", url: "https://shop.test"},
+		{command: "#!/bin/sh\nBASE=https://shop.test\ncurl \"${BASE}/a\" -H 'Host: b.test'", request: "GET /a",
+			header: "host: b.test"},
 		{command: "```sh\ncurl \"$URL/a\"\n```", request: "GET /a"},
 	} {
 		r := initFrom(t, Options{Writes: true}, c.command)
 		s := r.sent(t)[0]
 		name, value, _ := strings.Cut(c.header, ": ")
-		if s.request != c.request || s.body != c.body || s.headers[name] != value || c.url != "" && r.URL != c.url || !r.AssumedRate {
-			t.Errorf("%s\ngives %+v to %q", c.command, s, r.URL)
+		if s.request != c.request || s.body != c.body || s.headers[name] != value || !r.AssumedRate {
+			t.Errorf("%s\ngives %+v", c.command, s)
 		}
 	}
 }
@@ -42,7 +44,8 @@ func TestCurlKeepsNoSecret(t *testing.T) {
 		"TOKEN=" + madeUp + "\ncurl shop.test -H \"X-Who: ${TOKEN}\"": "X_WHO",
 		"curl shop.test/login -d '" + madeUp + "'":                    "BODY_POST_LOGIN",
 	} {
-		if r := initFrom(t, Options{Writes: true}, command); strings.Contains(r.everything()+r.URL, madeUp) || strings.Join(r.Variables, " ") != variables {
+		r := initFrom(t, Options{Writes: true}, command)
+		if strings.Contains(r.everything(), madeUp) || strings.Join(r.Variables, " ") != variables {
 			t.Errorf("%s\ngives %v\n%s", command, r.Variables, r.Hits)
 		}
 	}
@@ -58,5 +61,6 @@ func TestCurlInPlaceOfAFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.wantRequests(t, "GET /a")
-	r.wantNotes(t, "1 of 2 calls are left out: they change something: POST /b. --writes", "not taken over: --insecure")
+	r.wantNotes(t, "1 of 2 calls are left out: they may change something: POST /b. --writes",
+		"not taken over: --insecure")
 }

@@ -141,7 +141,8 @@ func TestEveryFormatGivesItsTraffic(t *testing.T) {
 					t.Fatalf("%s has %.1f%%, want %.1f%%; all: %v\n%s", name, got[name], 100*n/good, got, strings.Join(r.Notes, "\n"))
 				}
 			}
-			if math.Abs(r.soak()/peak-1) > 0.1 || len(r.file.Traffic.Assumed) > 0 {
+			isOfOneBrowser := strings.HasSuffix(t.Name(), "/HAR")
+			if math.Abs(r.soak()/peak-1) > 0.1 || r.AssumedPath || r.AssumedRate != isOfOneBrowser {
 				t.Errorf("the peak is %v/s, want %.1f/s; assumed: %v", r.soak(), peak, r.file.Traffic.Assumed)
 			}
 			r.wantNotes(t, fmt.Sprintf("%d of ", len(calls)-int(good)), "they failed: status 404")

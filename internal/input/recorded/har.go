@@ -182,6 +182,7 @@ func (t *Traffic) addEntry(e *harEntry, times *clock) {
 	if strings.Contains(reply, "json") {
 		t.clue(pageFirstData, c.origin)
 	}
+	t.markMonitor(&c)
 	t.add(c)
 }
 

@@ -32,6 +32,14 @@ func multipartOf(boundary, name, value string) string {
 	return fmt.Sprintf("--%s\r\nContent-Disposition: form-data; name=%q\r\n\r\n%s\r\n--%[1]s--\r\n", boundary, name, value)
 }
 
+// wantBrowsersRate also wants the rate to be assumed, because one browser does not show the load of a service.
+func (r result) wantBrowsersRate(t *testing.T, want float64) {
+	t.Helper()
+	if r.soak() != want || !r.AssumedRate {
+		t.Errorf("the soak has %v/s, want %v/s; assumed: %v", r.soak(), want, r.AssumedRate)
+	}
+}
+
 func TestHostOfHAR(t *testing.T) {
 	site, images := []string{get("http://shop.test/"), get("http://shop.test/api/items")}, slices.Repeat([]string{get("http://cdn.shop.test/p.png")}, 18)
 	for name, c := range map[string]struct {
@@ -48,11 +56,8 @@ func TestHostOfHAR(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := initFrom(t, c.options, har(c.entries...))
 			r.wantRequests(t, "GET /", "GET /api/items")
-			r.wantRate(t, 2)
+			r.wantBrowsersRate(t, 2)
 			r.wantNotes(t, "those to shop.test", "18 of 20 calls are left out: they went to other hosts: cdn.shop.test")
-			if r.URL != "http://shop.test" {
-				t.Errorf("URL %s", r.URL)
-			}
 		})
 	}
 }
@@ -63,7 +68,7 @@ func TestWhatTheServerNeverSaw(t *testing.T) {
 		harCall("GET", logo, "", "", `, "_fromCache": "memory"`), harCall("GET", logo, "", "", `, "_fetchType": "Disk Cache"`),
 		harCall("GET", logo, "", `, "content": {"size": 9}, "_transferSize": 0`, ""), harCall("GET", logo, "", `, "content": {"size": 9}, "bodySize": 0`, "")))
 	r.wantRequests(t, "GET /api")
-	r.wantRate(t, 1)
+	r.wantBrowsersRate(t, 1)
 	r.wantNotes(t, "4 of 6 calls are left out: the browser answered them itself", "1 of 6 calls are left out: they are not HTTP: data")
 }
 
@@ -86,7 +91,7 @@ func TestBodiesStayAsTheyWereSent(t *testing.T) {
 		"long":         {entries: []string{post("/a", "text/plain", long)}, bodies: []string{long}},
 	} {
 		var bodies, types []string
-		for _, s := range initFrom(t, Options{}, har(c.entries...)).sent(t) {
+		for _, s := range initFrom(t, Options{Writes: true}, har(c.entries...)).sent(t) {
 			bodies, types = append(bodies, s.body), append(types, s.headers["content-type"])
 		}
 		if !slices.Equal(bodies, c.bodies) || c.types != nil && !slices.Equal(types, c.types) {

@@ -26,11 +26,9 @@ type host struct {
 	calls, kept, succeeded int64
 	// timed are the calls in rates, and untimed those that belong there.
 	timed, untimed int64
-	// origin is that of the first call that succeeded, or else of the first that was kept.
-	origin  string
-	kinds   map[string]*kind
-	rates   map[uint32]uint32 // calls by interval since 1970
-	remarks remarks
+	kinds          map[string]*kind
+	rates          map[uint32]uint32 // calls by interval since 1970
+	remarks        remarks
 }
 
 // hostOf is nil if there are too many hosts.
@@ -52,11 +50,7 @@ func (h *host) keep(c *call) {
 		c.remark(notModified, "")
 	}
 	h.remarks.add(c.remarks, 1)
-	success := c.status < 300 || c.status == http.StatusNotModified
-	if c.origin != "" && (h.origin == "" || success && h.succeeded == 0) {
-		h.origin = c.origin
-	}
-	if success {
+	if c.status < 300 || c.status == http.StatusNotModified {
 		h.succeeded++
 	}
 }
@@ -171,12 +165,4 @@ func (t *Traffic) remarksOn(c choice) remarks {
 		}
 	}
 	return said
-}
-
-// url is where the calls went; empty: not known. One stray line with a whole URL, as scanners send them, must not aim a load there.
-func (c choice) url() string {
-	if c.main == nil || c.hosts[0].kept > c.main.kept {
-		return ""
-	}
-	return c.main.origin
 }

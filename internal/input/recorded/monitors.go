@@ -1,6 +1,7 @@
 package recorded
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -36,15 +37,39 @@ func isMonitorAgent(agent string) bool {
 
 // isMonitorsPath is true for the paths that by convention only monitors ask for.
 func isMonitorsPath(path string) bool {
-	path = strings.TrimSuffix(path, "/")
-	switch path {
-	case "/metrics", "/-/metrics", "/q/metrics", "/stats/prometheus", "/stub_status", "/nginx_status", "/server-status",
-		"/health", "/api/health", "/-/healthy", "/-/ready":
+	switch strings.TrimSuffix(path, "/") {
+	case "/metrics", "/-/metrics", "/q/metrics", "/stats/prometheus", "/stub_status", "/nginx_status", "/server-status":
 		return true
 	}
+	return strings.HasPrefix(path, "/actuator/") || isHealthCheck(path)
+}
+
+// isHealthCheck reports whether the path is that of a health check, whoever asks for the path.
+func isHealthCheck(path string) bool {
+	path = strings.TrimSuffix(path, "/")
 	last := path[strings.LastIndexByte(path, '/')+1:]
-	return strings.HasPrefix(path, "/actuator/") || strings.HasPrefix(path, "/q/health") ||
-		isOneOf(last, "healthz", "livez", "readyz", "healthcheck", "health-check", "health_check", "_health")
+	return isOneOf(last, "healthz", "livez", "readyz", "healthcheck", "health-check", "health_check", "_health") ||
+		healthPath.MatchString(path)
+}
+
+// belowAPI is the start of a path such as /api/v1/HERE.
+const belowAPI = `^(/(api|v\d+|-|_|q|actuator|internal|management))*/`
+
+var (
+	healthPath = regexp.MustCompile(belowAPI +
+		`(healthy?|ready|readiness|liveness)(/(live|liveness|ready|readiness|started|startup|check|status|db))?$`)
+	// likelyProbe is a path that users ask for in some services, so only their requests can give the path a share.
+	likelyProbe = regexp.MustCompile(belowAPI + `(ping|status|up|live|alive|heartbeat|startup|metrics)/?$`)
+)
+
+// markMonitor marks a health check or a scrape in a source that does not tell who asks for it, as a log does.
+func (t *Traffic) markMonitor(c *call) {
+	path, _, _ := strings.Cut(c.target, "?")
+	isMonitor := isMonitorsPath(path) || (t.described && likelyProbe.MatchString(path))
+	if isMonitor && !c.writes() && c.leftOut == "" {
+		c.leftOut = monitoring
+		c.unsent = true
+	}
 }
 
 // soundsLikeProbe is true for a path that was made for its probe, and is no page of users.
@@ -91,7 +116,8 @@ func findMonitors(all []*mention, probes []Probe) {
 			hasItsAgent := p.Agent != "" && p.Agent == m.agent
 			return hasItsAgent || !m.byBrowser() && soundsLikeProbe(path)
 		}
-		if is || !m.byBrowser() && isMonitorsPath(path) || slices.ContainsFunc(probes, sent) {
+		byPath := isHealthCheck(path) || (!m.byBrowser() && isMonitorsPath(path))
+		if is || byPath || slices.ContainsFunc(probes, sent) {
 			m.role = byMonitor
 		}
 	}

@@ -107,8 +107,8 @@ func TestRecordingOfOnlyProbesIsAssumed(t *testing.T) {
 		r := initFrom(t, Options{}, log)
 		r.wantRequests(t, "GET /healthz")
 		r.wantNotes(t, "only probes, health checks and scrapes can be replayed")
-		if assumed := r.file.Traffic.Assumed; len(assumed) != 2 || r.Load != "" || r.URL != "http://web:8080" {
-			t.Errorf("%q is assumed, the URL is %q, and the load is %q", assumed, r.URL, r.Load)
+		if assumed := r.file.Traffic.Assumed; len(assumed) != 2 || r.Load != "" {
+			t.Errorf("%q is assumed, and the load is %q", assumed, r.Load)
 		}
 	}
 

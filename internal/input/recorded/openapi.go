@@ -34,6 +34,7 @@ func (t *Traffic) readOpenAPI(from io.Reader, file string) error {
 			if err != nil {
 				return fmt.Errorf("%s %w", printable(method+" "+path), err)
 			}
+			t.markMonitor(&c)
 			t.add(c)
 		}
 	}
@@ -47,6 +48,7 @@ var (
 
 func operationCall(doc *openapi3.T, path string, item *openapi3.PathItem, method string, op *openapi3.Operation) (call, error) {
 	c := call{name: cmp.Or(slug(camelCase.ReplaceAllString(op.OperationID, "$1-$2"), "-"), strings.TrimPrefix(method+" "+path, "GET "))}
+	c.operation = &operation{path: path, inPath: map[string]string{}}
 	var query, seen []string
 	for _, ref := range slices.Concat(op.Parameters, item.Parameters) {
 		if ref == nil || ref.Value == nil || slices.Contains(seen, ref.Value.In+ref.Value.Name) || len(seen) == 1000 {
@@ -56,6 +58,10 @@ func operationCall(doc *openapi3.T, path string, item *openapi3.PathItem, method
 		seen = append(seen, p.In+p.Name)
 		if !p.Required && p.In != openapi3.ParameterInPath {
 			c.remark(optionalLeft, p.Name)
+			continue
+		}
+		if c.spreadID(p) {
+			path = strings.Replace(path, "{"+p.Name+"}", "1", 10)
 			continue
 		}
 		switch value := parameterExample(&c, p); p.In {
@@ -83,6 +89,10 @@ func operationCall(doc *openapi3.T, path string, item *openapi3.PathItem, method
 	c.expectReplies(op.Responses)
 	servers := slices.Concat(*cmp.Or(op.Servers, &openapi3.Servers{}), item.Servers, doc.Servers)
 	origin, base := serverOf(servers)
+	c.operation.path = base + "/" + strings.TrimPrefix(c.operation.path, "/")
+	if end := strings.IndexAny(c.operation.path, "?#"); end >= 0 {
+		c.operation.path = c.operation.path[:end]
+	}
 	if path = base + "/" + strings.TrimPrefix(path, "/"); origin != "" && c.setTarget(method, origin+path) == nil {
 		return c, nil
 	}

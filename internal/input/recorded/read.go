@@ -1,7 +1,11 @@
 // Package recorded turns access logs, HAR files, OpenAPI documents and curl commands into the traffic of a scenario file.
 //
 // A reader for each of them adds calls to a Traffic, which takes out secrets, groups the calls by host and path, and
-// keeps a sample. Write makes hits and scenarios of one host. Whatever is left out, guessed or changed on the way is a remark.
+// keeps a sample. Write makes hits and scenarios of one host. Whatever is left out, guessed or changed on the way is a
+// remark. The logs of live Pods go through the same reader, and become routes.
+//
+// For all sources, Refusal decides what is never sent, write_hit.go what may stand in the scenario file, and Save where
+// the recorded values go.
 package recorded
 
 import (
@@ -42,7 +46,7 @@ type Options struct {
 	Fields []string
 	// Pattern is a regular expression with named groups for the lines of a log.
 	Pattern string
-	// Writes lets operations of OpenAPI and curl commands that change something become hits.
+	// Writes lets calls with other methods than GET and HEAD become hits, if the recording has their bodies.
 	Writes bool
 	// NotSecret are names of parameters, fields and headers whose values are kept.
 	NotSecret []string

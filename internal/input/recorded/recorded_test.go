@@ -49,7 +49,7 @@ func readBack(t testing.TB, traffic *Traffic) (r result, err error) {
 	r.file, err = scenarios.Read("init.yaml", r.text, scenarios.Environment{
 		Unset: func(scenarios.Problem) {},
 		ReadFile: func(path string) ([]byte, error) {
-			if text, is := r.Files[filepath.Base(path)]; is {
+			if text, is := r.Files[filepath.ToSlash(path)]; is {
 				return text, nil
 			}
 			return nil, errors.New("no such file")
@@ -97,8 +97,13 @@ func (r result) sent(t testing.TB) (all []sent) {
 					t.Fatal(err)
 				}
 				for _, p := range pieces {
-					if text += p.Text; p.Name != "" {
+					switch {
+					case p.Random():
+						text += fmt.Sprintf("[%d..%d]", p.Low, p.High)
+					case p.Name != "":
 						text += row[slices.Index(data.Columns, p.Name)]
+					default:
+						text += p.Text
 					}
 				}
 				if strings.HasPrefix(template, "{{base64decode") {
@@ -163,7 +168,8 @@ func TestWritten(t *testing.T) {
 			}
 			r := initFrom(t, Options{Writes: true}, string(in))
 			got := new(bytes.Buffer)
-			fmt.Fprintf(got, "url: %s\nvariables: %v\nassumed: %v\n%s\n", r.URL, r.Variables, r.file.Traffic.Assumed, strings.Join(r.Notes, "\n"))
+			fmt.Fprintf(got, "variables: %v\nassumed: %v\n%s\n", r.Variables, r.file.Traffic.Assumed,
+				strings.Join(r.Notes, "\n"))
 			fmt.Fprintf(got, "\nhits:\n%s\nscenarios:\n%s", r.Hits, r.Load)
 			for _, file := range slices.Sorted(maps.Keys(r.Files)) {
 				lines := strings.SplitAfter(string(r.Files[file]), "\n")
@@ -215,7 +221,7 @@ func TestErrorsNameTheCause(t *testing.T) {
 		{says: "--field url=u: write PART=NAME", in: line, options: Options{Fields: []string{"url=u"}}},
 		{says: "no call names its host", in: line, options: Options{Host: "a.test"}},
 		{says: "--host b.test: no call went there; the hosts are a.test", in: har(get("http://a.test/")), options: Options{Host: "b.test"}},
-		{says: "they change something: DELETE /a. --writes takes them too", in: "curl -X DELETE http://a.test/a"},
+		{says: "they may change something: DELETE /a. --writes takes them too", in: "curl -X DELETE http://a.test/a"},
 		{says: "line 2: the option frobnicate of curl is not read", in: "\ncurl --frobnicate=hunter2 http://a.test/"},
 		{says: "line 1 is not a whole shell command", in: "curl 'http://a.test/"},
 		{says: "typographic quotes", in: "curl “http://a.test/”"},
@@ -256,10 +262,6 @@ func FuzzRead(f *testing.F) {
 			bytes.Count(in, []byte("$ref")) != bytes.Count(in, []byte(`$ref: "#`)) {
 			t.Skip("the input may name a file")
 		}
-		if r, err := tryInit(t, Options{Writes: true}, string(in)); err == nil && r.URL != "" {
-			if err := scenarios.CheckURL(r.URL); err != nil {
-				t.Fatal(err)
-			}
-		}
+		_, _ = tryInit(t, Options{Writes: true}, string(in)) // tryInit fails the test if the file is not valid
 	})
 }

@@ -19,7 +19,7 @@ const (
 		"--host all takes all"
 	failed      remark = "are left out: they failed: %s"
 	noBodies    remark = "are left out: they change something, and a log has no bodies: %s"
-	writesOff   remark = "are left out: they change something: %s. --writes takes them too"
+	writesOff   remark = "are left out: they may change something: %s. --writes takes them too"
 	upgraded    remark = "are left out: they open a WebSocket or a stream of events: %s"
 	cached      remark = "are left out: the browser answered them itself, as from its cache: %s"
 	notHTTP     remark = "are left out: they are not HTTP: %s"
@@ -29,7 +29,10 @@ const (
 	tooMany     remark = "are left out: there are too many kinds of request: %s"
 	monitoring  remark = "are left out: they are probes, health checks or scrapes: %s. To test one, add it " +
 		"to traffic.hits"
-	ownCalls remark = "are left out: the service made them itself: %s"
+	ownCalls    remark = "are left out: the service made them itself: %s"
+	actsLeftOut remark = "are left out: they look like actions, which may change data: %s. If one does not, add " +
+		"it to traffic.hits"
+	attacksLeftOut remark = "are left out: they look like attacks: %s"
 
 	// aboutLogs has whole sentences as its names.
 	aboutLogs remark = ""
@@ -46,6 +49,7 @@ const (
 	headersChanged remark = "gain or lose these headers, because all requests of one kind get the same headers: %s"
 	optionsIgnored remark = "have options of curl that are not taken over: %s. See the keys of traffic in docs/scenario-file.md"
 	valuesMadeUp   remark = "have made-up values where the file has none: %s. Replace them with real ones"
+	idsSpread      remark = "get random IDs from the range that the file states: %s"
 	optionalLeft   remark = "are sent without their optional parameters: %s"
 
 	secretRemoved remark = `had secrets in their path or query, which are removed: %s. --not-secret NAME keeps one`

@@ -90,6 +90,8 @@ func (l *log) add(m *mention) {
 		return
 	case c.writes():
 		c.leftOut = noBodies
+	case l.live == nil && looksLikeAttack(c.target): // the routes of live Pods weigh attacks among their values
+		c.leftOut = attacksLeftOut
 	case c.status == 0:
 		c.remark(noStatus, "")
 	}

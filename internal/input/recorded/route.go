@@ -71,12 +71,13 @@ func RoutesOf(requests []Request, calls float64) (routes []Route) {
 	for _, p := range pages {
 		key := p.key()
 		paths[key] = withoutValues(p.segments)
-		acts := map[string]bool{}
+		refusals := map[Request]string{}
 		for _, r := range p.requests {
-			if _, known := acts[r.Target]; !known {
-				acts[r.Target] = LooksLikeAction(r.Target)
+			asked := Request{Method: r.Method, Target: r.Target, Status: r.Status}
+			if _, known := refusals[asked]; !known {
+				refusals[asked] = Refusal(asked)
 			}
-			g := group{key, refusalOf(r, acts[r.Target])}
+			g := group{key, refusals[asked]}
 			groups[g] = append(groups[g], r)
 		}
 	}
@@ -110,24 +111,6 @@ func pagesOf(requests []Request) (pages []*page) {
 		p.requests = append(p.requests, r)
 	}
 	return pages
-}
-
-// Reads is true for the methods that a test sends. A metric may name none.
-func Reads(method string) bool {
-	return method == "" || method == http.MethodGet || method == http.MethodHead
-}
-
-// refusalOf is why r is not sent, however usual it is; empty if nothing speaks against it.
-func refusalOf(r Request, acts bool) string {
-	switch {
-	case r.Status == http.StatusSwitchingProtocols:
-		return Streams
-	case !Reads(r.Method):
-		return Writes
-	case acts:
-		return IsAction
-	}
-	return ""
 }
 
 func routeOf(path string, requests []Request, refusal string, calls float64) Route {

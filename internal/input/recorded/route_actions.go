@@ -74,6 +74,8 @@ func queryActs(query string) bool {
 		switch {
 		case actionKey.MatchString(key) && actions.MatchString(wordsOf(value)), key == "add-to-cart":
 			return true
+		case key == "_method" && !Reads(strings.ToUpper(value)), key == "query" && strings.HasPrefix(value, "mutation"):
+			return true
 		case switchedOn && !strings.HasPrefix(key, "start") && actions.MatchString(wordsOf(key)): // start=1 is a page
 			return true
 		}

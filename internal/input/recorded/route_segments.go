@@ -34,7 +34,8 @@ var (
 	operations = regexp.MustCompile(`(?i)^_*(admin\w*|internal|manage(ment)?|ops|debug|system|cron|-)$`)
 	api        = regexp.MustCompile(`(?i)^(api|rest|rpc|v\d+\w*)$`)
 	// The segment right below these is a person or a token, even if it looks like a word.
-	personal = regexp.MustCompile(`(?i)^(u|users?|people|members?|profiles?|authors?|s|t|shared?|tokens?|invites?)$`)
+	personal = regexp.MustCompile(`(?i)^(u|users?|people|members?|profiles?|authors?|s|t|shared?|tokens?|invites?|` +
+		`(customer|client|patient|employee|student|contact|guest|person)s?|accounts|(by-?)?(user)?name)$`)
 )
 
 // IsWords is true for a segment or a parameter's name that a programmer may have written. Any other is taken

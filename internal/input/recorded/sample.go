@@ -32,6 +32,11 @@ func rowOf(c *call) row {
 	return row{target: strings.Clone(c.target), body: c.body, headers: c.headers}
 }
 
+// differsFrom reports whether the two rows give different requests.
+func (r row) differsFrom(other row) bool {
+	return r.target != other.target || r.body != other.body || !slices.Equal(r.headers, other.headers)
+}
+
 func (r row) size() int {
 	size := 200 + len(r.target) + len(r.body)
 	for _, h := range r.headers {

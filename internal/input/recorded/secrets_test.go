@@ -38,8 +38,10 @@ func TestNoSecretOfABodyIsWritten(t *testing.T) {
 		if body != packed.String() {
 			body = strings.Replace(strings.Replace(body, "%40", madeUp, 1), "@", madeUp, 1)
 		}
-		r := initFrom(t, Options{}, har(postBase64("/a", body), post("/a", "text/plain", "harmless")))
-		if strings.Contains(r.everything(), madeUp) || len(r.Files) > 0 || strings.Join(r.Variables, " ") != "BODY_POST_A" || !strings.Contains(r.Hits, "harmless") {
+		r := initFrom(t, Options{Writes: true}, har(postBase64("/a", body), post("/a", "text/plain", "harmless")))
+		hasOnlyHarmless := len(r.Files) == 1 && strings.Contains(r.everything(), `{"body":"harmless"}`)
+		if strings.Contains(r.everything(), madeUp) || !hasOnlyHarmless ||
+			strings.Join(r.Variables, " ") != "BODY_POST_A" {
 			t.Errorf("%q gives\n%s", body, r.Hits)
 		}
 	}
@@ -48,7 +50,8 @@ func TestNoSecretOfABodyIsWritten(t *testing.T) {
 // The fields of a log-in may have any names.
 func TestNoBodyOfALogInIsWritten(t *testing.T) {
 	for _, path := range []string{"/login/", "/login.php", "/api/sessions"} {
-		if r := initFrom(t, Options{}, har(post(path, "text/plain", "u=ann&p="+madeUp))); strings.Contains(r.everything(), madeUp) {
+		r := initFrom(t, Options{Writes: true}, har(post(path, "text/plain", "u=ann&p="+madeUp)))
+		if strings.Contains(r.everything(), madeUp) {
 			t.Errorf("%s gives\n%s", path, r.Hits)
 		}
 	}
@@ -56,7 +59,7 @@ func TestNoBodyOfALogInIsWritten(t *testing.T) {
 
 func TestHarmlessBodiesStay(t *testing.T) {
 	for _, body := range []string{`{"max_tokens": 256, "key": "color", "author": "ann", "pageToken": "", "auth": null}`, "item=7&passengers=2", "<a><name>tea</name></a>", "Basic things"} {
-		if got := initFrom(t, Options{}, har(post("/a", "text/plain", body))).sent(t)[0].body; got != body {
+		if got := initFrom(t, Options{Writes: true}, har(post("/a", "text/plain", body))).sent(t)[0].body; got != body {
 			t.Errorf("%q became %q", body, got)
 		}
 	}
@@ -81,7 +84,7 @@ func TestSecretsInTargets(t *testing.T) {
 		{"/a?user%5Bpassword%5D=" + madeUp + "&code=" + madeUp, "/a?user%5Bpassword%5D=removed&code=removed", "removed: code, user[password]"},
 		{"/a?" + madeUpJWT, "/a?removed", "a token"},
 		{"/f/" + madeUpJWT, "/f/removed", "a token after /f"},
-		{"/reset/MQ/" + madeUp, "/reset/MQ/removed", "removed: reset"},
+		{"/magic/MQ/" + madeUp, "/magic/MQ/removed", "removed: magic"},
 		{"/find?email=ann%2Ba%40example.test", "/find?email=someone%40example.com", "e-mail address in their path or query, which is now someone@example.com: email"},
 		{"/users/ann@example.test/logo@2x.png", "/users/someone@example.com/logo@2x.png", "after /users"},
 		{"/p?code=A17&key=color&max_tokens=5", "/p?code=A17&key=color&max_tokens=5", "could mean a secret: code, key, max_tokens"},
@@ -90,7 +93,7 @@ func TestSecretsInTargets(t *testing.T) {
 		{"/a?consumer_key=" + madeUp + madeUp + "&sort_key=price", "/a?consumer_key=removed&sort_key=price", "removed: consumer_key"},
 		{"/bot123456789:AAH" + madeUp + madeUp + "/getMe", "/removed/getMe", "a token"},
 		{"/(S(" + madeUp + madeUp + "))/p.aspx", "/removed/p.aspx", "a token"},
-		{"/reset-password/abcdefghijklmnopqrstu", "/reset-password/removed", "removed: reset-password"},
+		{"/new-password/abcdefghijklmnopqrstu", "/new-password/removed", "removed: new-password"},
 		{"/api/token/123456789012345", "/api/token/removed", "removed: token"},
 		{"/presets/a/1920x392x0x412x1920", "/presets/a/1920x392x0x412x1920", ""},
 		{"/auth/realms/shop/sessions/12345678", "/auth/realms/shop/sessions/12345678", ""},

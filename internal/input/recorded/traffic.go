@@ -2,7 +2,6 @@ package recorded
 
 import (
 	"cmp"
-	"fmt"
 	"math/rand/v2"
 	"net/http"
 	"regexp"
@@ -50,8 +49,10 @@ type Traffic struct {
 // kind is a group of calls whose paths differ only in ids.
 type kind struct {
 	method, name string
-	// shape is the path with anID in place of each id; empty: any path.
-	shape      string
+	// shape is the path with a placeholder such as {id} in place of each value; empty: any path.
+	shape string
+	// operation is nil unless an OpenAPI document describes the calls.
+	operation  *operation
 	secretBody bool
 	// ofMonitors is true for probes and scrapes. They become hits only if no other call can.
 	ofMonitors bool
@@ -60,10 +61,7 @@ type kind struct {
 	sample
 }
 
-const (
-	anID         = "\x00"
-	maxKindBytes = 24 << 20
-)
+const maxKindBytes = 24 << 20
 
 func newTraffic(o Options) (*Traffic, error) {
 	t := &Traffic{options: o, secrets: newSecrets(o.NotSecret), hosts: map[string]*host{}, remarks: remarks{},
@@ -97,7 +95,6 @@ func (t *Traffic) add(c call) {
 		t.keepLive(&c)
 		return
 	}
-	var k *kind
 	switch {
 	case c.leftOut == monitoring:
 		t.keepMonitors(h, &c)
@@ -108,11 +105,11 @@ func (t *Traffic) add(c call) {
 	case c.status >= 400:
 		h.remarks.of(failed).add("status " + strconv.Itoa(c.status))
 		return
-	case c.status == http.StatusSwitchingProtocols || c.method == http.MethodConnect:
-		c.leftOut = upgraded
-	case t.described && c.writes() && !t.options.Writes:
-		c.leftOut = writesOff
 	case c.leftOut == "":
+		c.leftOut = t.refusalOf(&c)
+	}
+	var k *kind
+	if c.leftOut == "" {
 		t.secrets.cleanRest(&c)
 		k = t.kindOf(h, &c)
 	}
@@ -132,13 +129,13 @@ func (t *Traffic) addTo(k *kind, c *call) {
 	t.offer(k, c)
 }
 
-// keepMonitors keeps a probe or a scrape that did not fail, in case the log has nothing else to send.
+// keepMonitors keeps a probe or a scrape that did not fail, in case the recording has nothing else to send.
 func (t *Traffic) keepMonitors(h *host, c *call) {
-	if c.status == noReply || c.status >= 400 {
+	if c.status == noReply || c.status >= 400 || t.refusalOf(c) != "" {
 		return
 	}
+	t.secrets.cleanRest(c)
 	if k := t.kindOf(h, c); k != nil {
-		h.origin = cmp.Or(h.origin, c.origin)
 		t.addTo(k, c)
 	}
 }
@@ -147,8 +144,9 @@ func (t *Traffic) keepMonitors(h *host, c *call) {
 func (t *Traffic) kindOf(h *host, c *call) *kind {
 	k := kind{method: c.method, name: c.name, shape: shapeOf(c.target), secretBody: c.secretBody}
 	k.ofMonitors = c.leftOut == monitoring
-	if c.name != "" {
-		k.shape, _, _ = strings.Cut(c.target, "?")
+	if c.operation != nil {
+		k.operation = c.operation
+		k.shape = c.operation.path
 	}
 	if h.kinds[k.key()] == nil && t.kindBytes > maxKindBytes {
 		if !k.joinsOthers() {
@@ -171,19 +169,25 @@ func (k *kind) key() string {
 		strconv.FormatBool(k.ofMonitors)
 }
 
+// route returns what the scenario file may say of the paths of k.
+func (k *kind) route() string {
+	if k.operation != nil {
+		return k.shape
+	}
+	return withCommonWords(withoutValues(segmentsOf(k.shape)))
+}
+
 // joinsOthers reports whether k may share a hit with other rare kinds. A write needs its own, so that a user can delete it.
 func (k *kind) joinsOthers() bool { return isRead(k.method) && k.name == "" && !k.secretBody }
 
-func label(method, shape string) string {
-	return fmt.Sprintf("%s %s", method, strings.ReplaceAll(shape, anID, "{id}"))
-}
+func label(method, shape string) string { return method + " " + shape }
 
 func shapeOf(target string) string {
 	path, _, _ := strings.Cut(target, "?")
 	segments := strings.Split(path, "/")
 	for i, s := range segments {
 		if isID(s) {
-			segments[i] = anID
+			segments[i] = anyID
 		}
 	}
 	return strings.Join(segments, "/")
@@ -217,14 +221,22 @@ const (
 func (t *Traffic) hitsOf(hosts []*host, said remarks, ofMonitors bool) []*kind {
 	alike := map[string][]*kind{}
 	for _, h := range hosts {
-		for key, k := range h.kinds {
-			if k.ofMonitors == ofMonitors {
-				alike[key] = append(alike[key], k)
+		for _, k := range h.kinds {
+			if k.ofMonitors != ofMonitors {
+				continue
 			}
+			shown := *k
+			shown.shape = k.route()
+			key := k.key()
+			if k.joinsOthers() {
+				key = shown.key()
+			}
+			alike[key] = append(alike[key], &shown)
 		}
 	}
 	var all []*kind
 	for _, same := range alike {
+		slices.SortFunc(same, func(a, b *kind) int { return cmp.Compare(a.first.order, b.first.order) })
 		all = append(all, join(same, same[0].shape))
 	}
 	slices.SortFunc(all, func(a, b *kind) int {
@@ -254,6 +266,7 @@ func (t *Traffic) hitsOf(hosts []*host, said remarks, ofMonitors bool) []*kind {
 func join(kinds []*kind, shape string) *kind {
 	first := kinds[0]
 	sum := &kind{method: first.method, name: first.name, shape: shape, secretBody: first.secretBody, sample: sample{first: first.first, below: 1}}
+	sum.operation = first.operation
 	for _, k := range kinds {
 		sum.calls += k.calls
 		sum.statuses = append(sum.statuses, k.statuses...)

@@ -61,13 +61,13 @@ func TestRatesOfWeeksGetWiderIntervals(t *testing.T) {
 func TestRarePathsKeepTheirShares(t *testing.T) {
 	var log strings.Builder
 	for p := range 20 {
-		log.WriteString(strings.Repeat(common(0, fmt.Sprint("GET /top", p), 200), 1500))
+		log.WriteString(strings.Repeat(common(0, fmt.Sprintf("GET /%c/top", 'a'+p), 200), 1500))
 	}
 	log.WriteString(strings.Repeat(common(0, "GET /export", 200), 1400))
 	for p := range 5000 {
-		log.WriteString(common(0, fmt.Sprint("GET /page/p", p), 200))
+		log.WriteString(common(0, fmt.Sprintf("GET /page/%c/%c/%c", 'a'+p%26, 'a'+p/26%26, 'a'+p/676), 200))
 	}
-	rows := strings.Fields(string(initFrom(t, Options{}, log.String()).Files["web-others.csv"]))[1:]
+	rows := strings.Fields(string(initFrom(t, Options{}, log.String()).Files["plimsoll-recorded/web-others.csv"]))[1:]
 	slices.Sort(rows)
 	// 1,400 of 6,400 are 21.9%.
 	if exports, pages := strings.Count(strings.Join(rows, " "), "export"), len(slices.Compact(rows))-1; exports != 219 || pages != 781 {
@@ -87,7 +87,6 @@ func TestLogs(t *testing.T) {
 		log             string
 		options         Options
 		requests, notes []string
-		url             string
 		assumed         bool
 	}{
 		"two sites": {log: twoSites, requests: []string{"GET /items"},
@@ -100,8 +99,9 @@ func TestLogs(t *testing.T) {
 			notes: []string{"3 of 4 calls are left out: they went to other hosts"}},
 		"two services behind ingress-nginx": {log: ingress("/a", "shop-web-80") + ingress("/b", "shop-api-80"), options: Options{Host: "shop-web-80"},
 			requests: []string{"GET /a"}, notes: []string{"other hosts: shop-api-80"}},
-		"a scanner's URL is no place for load": {log: common(0, "GET http://other.test/", 200) + strings.Repeat(common(0, "GET /", 200), 2), requests: []string{"GET /"}},
-		"a proxy's URL":                        {log: common(0, "GET https://shop.test:443?a=1", 200), requests: []string{"GET /?a=1"}, url: "https://shop.test"},
+		"a scanner's URL": {log: common(0, "GET http://other.test/", 200) + strings.Repeat(common(0, "GET /", 200), 2),
+			requests: []string{"GET /"}},
+		"a proxy's URL": {log: common(0, "GET https://shop.test:443?a=1", 200), requests: []string{"GET /?a=1"}},
 		"status is a level": {log: `{"ts":1772445600,"status":"info","http":{"method":"GET","url":"/a","status_code":200}}
 			{"ts":1772445600,"status":"warn","http":{"method":"GET","url":"/missing","status_code":404}}`, requests: []string{"GET /a"}, notes: []string{"1 of 2 calls are left out: they failed"}},
 		"no status": {log: `{"ts":1772445600,"status":"info","method":"get","url":"/a"}`, requests: []string{"GET /a"}, notes: []string{"1 of 1 calls have no status"}},
@@ -128,8 +128,8 @@ func TestLogs(t *testing.T) {
 			r := initFrom(t, c.options, c.log)
 			r.wantRequests(t, c.requests...)
 			r.wantNotes(t, c.notes...)
-			if r.URL != c.url || slices.Contains(r.file.Traffic.Assumed, "rate") != c.assumed {
-				t.Errorf("URL %q, assumed %v", r.URL, r.file.Traffic.Assumed)
+			if slices.Contains(r.file.Traffic.Assumed, "rate") != c.assumed {
+				t.Errorf("assumed %v", r.file.Traffic.Assumed)
 			}
 		})
 	}

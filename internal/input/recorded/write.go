@@ -15,9 +15,7 @@ import (
 // Written is the traffic as parts of a scenario file.
 type Written struct {
 	scenarios.Recorded
-	// URL that it was sent to; empty: not known.
-	URL string
-	// Files are the data files and bodies, by name.
+	// Files are the data files, by their paths from the folder of the scenario file.
 	Files map[string][]byte
 	// Variables of the environment that hold what is secret.
 	Variables []string
@@ -44,7 +42,7 @@ func (t *Traffic) Write(prefix string) (Written, error) {
 	for _, k := range kinds {
 		taken += k.calls
 	}
-	w := Written{URL: chosen.url(), Files: map[string][]byte{}}
+	w := Written{Files: map[string][]byte{}}
 	names := map[string]bool{}
 	var hits strings.Builder
 	for _, k := range kinds {
@@ -100,7 +98,9 @@ func (t *Traffic) writeLoad(w *Written, hosts []*host, taken int64) []string {
 		note += fmt.Sprintf("; it includes the %s that the service got but that can't be sent again", units.Count(left, "call"))
 	}
 	if t.pages != [pageClues]string{} {
-		return []string{note, "a HAR file has the rates of one browser; multiply them by the number of users"}
+		w.AssumedRate = true
+		return []string{note, "a HAR file has the rates of one browser; multiply them by the number of users, " +
+			`then delete "assumed" in the file`}
 	}
 	return []string{note}
 }

@@ -17,7 +17,8 @@ import (
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
-// hit writes one entry of traffic.hits. What differs between its rows becomes a column of a data file.
+// hit writes one entry of traffic.hits. The entry may be committed, so it has only the route and the names of headers.
+// Every recorded value becomes a column of a data file, even if all rows have the same value.
 type hit struct {
 	kind *kind
 	name string
@@ -29,9 +30,7 @@ type hit struct {
 	values  [][]string // by column, then by row
 }
 
-// longestInlineBody keeps the scenario file readable.
-const longestInlineBody = 1 << 10
-
+// text returns the entry, and adds its data file, whose name begins with prefix, to h.file.
 func (h *hit) text(percent float64, prefix string) string {
 	var b strings.Builder
 	line := func(key, value string) {
@@ -39,15 +38,19 @@ func (h *hit) text(percent float64, prefix string) string {
 			fmt.Fprintf(&b, "      %s: %s\n", key, value)
 		}
 	}
+	if !slices.ContainsFunc(h.rows, h.rows[0].differsFrom) {
+		h.rows = h.rows[:1]
+	}
 	fmt.Fprintf(&b, "    - name: %s\n", scenarios.NameText(h.name))
 	line("weight", short(max(0.01, percent)))
 	line("method", scenarios.NameText(h.kind.method))
 	line("path", strconv.Quote(h.path()))
-	inPath, stem := len(h.columns), prefix+"-"+h.name
-	line("body", h.body(stem+".body"))
+	inPath := len(h.columns)
+	line("body", h.body())
 	if headers := h.headers(); headers != "" {
 		b.WriteString("      headers:" + headers + "\n")
 	}
+	stem := scenarios.RecordedFolder + "/" + prefix + "-" + h.name
 	switch {
 	case len(h.columns) > inPath: // CSV does not keep the line ends of a body
 		line("data", h.addFile(stem+".jsonl", h.jsonLines()))
@@ -68,9 +71,6 @@ func slug(text, joint string) string {
 
 func (k *kind) hitName(taken map[string]bool) string {
 	words := cmp.Or(k.shape, "others")
-	if strings.HasSuffix(words, anID) {
-		words += " id"
-	}
 	if k.method != http.MethodGet {
 		words = k.method + " " + words
 	}
@@ -83,79 +83,53 @@ func (k *kind) hitName(taken map[string]bool) string {
 	return name
 }
 
-// template returns the value itself if all rows have the same, and else the action for a new column.
-func (h *hit) template(column string, value func(row) string) string {
-	if h.same(value) {
-		return scenarios.Literal(value(h.rows[0]))
-	}
-	return "{{." + h.addColumn(column, value) + "}}"
+// column adds a column with the value of each row, and returns the action that fills the value in.
+func (h *hit) column(name string, value func(row) string) string {
+	return "{{." + h.addColumn(name, value) + "}}"
 }
 
-func (h *hit) same(value func(row) string) bool {
-	first := value(h.rows[0])
-	return !slices.ContainsFunc(h.rows, func(r row) bool { return value(r) != first })
-}
-
+// addColumn adds a column with the value of each row, and returns its name, which no other column has.
 func (h *hit) addColumn(name string, value func(row) string) string {
-	if slices.Contains(h.columns, name) {
+	for slices.Contains(h.columns, name) {
 		name += "_" + strconv.Itoa(len(h.columns)+1)
 	}
 	h.columns, h.values = append(h.columns, name), append(h.values, lists.Map(h.rows, value))
 	return name
 }
 
-func (h *hit) path() string {
-	segments := strings.Split(h.kind.shape, "/")
-	if h.kind.shape == "" || len(segments) > 50 {
-		return "/" + h.template("path", func(r row) string { return r.target[1:] })
-	}
-	before := ""
-	for i, s := range segments {
-		if s != anID {
-			segments[i], before = scenarios.Literal(s), strings.TrimLeft(slug(s, "_"), "0123456789_")
-			continue
-		}
-		segments[i] = h.template(strings.TrimPrefix(before+"_id", "_"), func(r row) string {
-			path, _, _ := strings.Cut(r.target, "?")
-			return strings.Split(path, "/")[i]
-		})
-	}
-	path := strings.Join(segments, "/")
-	if start, has := strings.CutSuffix(path, "{"); has { // it would run into the action
-		path = start + "%7B"
-	}
-	return path + h.template("query", func(r row) string { return r.target[strings.IndexByte(r.target+"?", '?'):] })
-}
-
-func (h *hit) body(file string) string {
-	body := func(r row) string { return r.body }
-	binary := slices.ContainsFunc(h.rows, func(r row) bool { return !utf8.ValidString(r.body) })
-	switch first := h.rows[0].body; {
+// body returns the value of the key body, or "" if no row has a body.
+func (h *hit) body() string {
+	encoded := func(r row) string { return base64.StdEncoding.EncodeToString([]byte(r.body)) }
+	switch {
 	case h.kind.secretBody:
 		return "{env: " + h.variable("BODY_"+h.name) + ", secret: true}"
-	case !h.same(body) && binary:
-		return `"{{base64decode .` + h.addColumn("body", func(r row) string { return base64.StdEncoding.EncodeToString([]byte(r.body)) }) + `}}"`
-	case !h.same(body):
-		return strconv.Quote(h.template("body", body))
-	case binary || len(first) > longestInlineBody:
-		return "{file: " + h.addFile(file, []byte(first)) + ", raw: true}"
-	case first != "":
-		return strconv.Quote(scenarios.Literal(first))
+	case slices.ContainsFunc(h.rows, func(r row) bool { return !utf8.ValidString(r.body) }):
+		return `"{{base64decode .` + h.addColumn("body", encoded) + `}}"`
+	case slices.ContainsFunc(h.rows, func(r row) bool { return r.body != "" }):
+		return strconv.Quote(h.column("body", func(r row) string { return r.body }))
 	}
 	return ""
+}
+
+// headerValue returns the YAML for the value of a header. Only a media type or a host that all rows share is written
+// out. A media type names nobody, and the load generator takes no host from a data file.
+func (h *hit) headerValue(one header) string {
+	value := func(r row) string { return cmp.Or(findHeader(r.headers, one.name), &one).value }
+	isShared := !slices.ContainsFunc(h.rows, func(r row) bool { return value(r) != one.value })
+	switch {
+	case one.secret:
+		return "{env: " + h.variable(one.name) + "}"
+	case isShared && isOneOf(one.name, "accept", "content-type", "host"):
+		return strconv.Quote(scenarios.Literal(one.value))
+	}
+	return strconv.Quote(h.column("header_"+slug(one.name, "_"), value))
 }
 
 func (h *hit) headers() string {
 	all := h.usualHeaders()
 	var b strings.Builder
 	for _, one := range all {
-		var value string
-		if one.secret {
-			value = "{env: " + h.variable(one.name) + "}"
-		} else {
-			value = strconv.Quote(h.template("header_"+slug(one.name, "_"), func(r row) string { return cmp.Or(findHeader(r.headers, one.name), &one).value }))
-		}
-		fmt.Fprintf(&b, "\n        %s: %s", strconv.Quote(one.name), value)
+		fmt.Fprintf(&b, "\n        %s: %s", strconv.Quote(one.name), h.headerValue(one))
 	}
 	for _, r := range h.rows {
 		var changed []remarkOn

@@ -59,14 +59,10 @@ func patternOf(m production.Route, calls float64) recorded.Route {
 		}
 	}
 	path := cmp.Or(strings.Join(segments, "/"), "(no route)")
-	r := recorded.Route{Method: m.Method, Path: path, Share: m.Succeeded() / calls, Unsent: noRealPath}
-	switch {
-	case m.Succeeded() < recorded.LeastCalls:
+	refusal := recorded.Refusal(recorded.Request{Method: m.Method, Target: literalOf(path)})
+	r := recorded.Route{Method: m.Method, Path: path, Share: m.Succeeded() / calls, Unsent: cmp.Or(refusal, noRealPath)}
+	if m.Succeeded() < recorded.LeastCalls {
 		r.Unsent = recorded.Seldom
-	case !recorded.Reads(m.Method):
-		r.Unsent = recorded.Writes
-	case recorded.LooksLikeAction(literalOf(path)):
-		r.Unsent = recorded.IsAction
 	}
 	return r
 }

@@ -36,11 +36,11 @@ func TestEveryRouteIsListedOrCounted(t *testing.T) {
     3.2%  2 routes (not sent: each was seen only a few times)
     0.8%  requests to tested routes (not sent: their query or a value is unusual)
      20%  other requests (not sent: they failed in production)
-   50%  GET /category/{name} (8 rows in web-category-name.csv)
+   50%  GET /category/{name} (8 rows in plimsoll-recorded/web-category-name.csv)
           name: cups, jars, mugs, pots, spoons, tea, tins, trays
-   25%  GET /?… (1 row in web-root.csv)
+   25%  GET /?… (1 row in plimsoll-recorded/web-root.csv)
           query: page
-   19%  GET /s/{id} (1 row in web-s-id.csv)
+   19%  GET /s/{id} (1 row in plimsoll-recorded/web-s-id.csv)
   6.2%  GET /about`
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s\n%s", diff, got)

@@ -17,6 +17,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
+	"github.com/plimsoll/plimsoll/internal/store/savefile"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -59,7 +60,10 @@ func (r *batch) learnAll(ctx context.Context, notInBulk map[id]string) error {
 	if err == nil && !r.each.Yes {
 		err = r.askForPaths(ctx, slices.DeleteFunc(unknown, func(m *member) bool { return !m.isSilent }))
 	}
-	return errors.Join(err, keepOutOfGit(learnedFolder))
+	if _, missing := os.Stat(learnedFolder); missing != nil { // nothing was learned
+		return err
+	}
+	return errors.Join(err, savefile.KeepOutOfGit(learnedFolder))
 }
 
 // mostAsked workloads get a question: those that matter most. A cluster may have hundreds without a log.
@@ -91,14 +95,6 @@ func (r *batch) notInBulk(ctx context.Context, client *kubernetes.Client) map[id
 		all[objectID(t.Namespace, t.Name, t.Object)] = cmp.Or(deployed.Forwards(w.Template()), w.Manager())
 	}
 	return all
-}
-
-// keepOutOfGit is for a folder whose files may name people. The run may be in a checkout.
-func keepOutOfGit(folder string) error {
-	if _, err := os.Stat(folder); err != nil {
-		return nil // nothing was learned
-	}
-	return os.WriteFile(filepath.Join(folder, ".gitignore"), []byte("*\n"), 0o644)
 }
 
 // learning marks m as one without a file of its own, and returns the config that writes one.

@@ -11,9 +11,11 @@ import (
 
 	core "k8s.io/api/core/v1"
 
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
+	"github.com/plimsoll/plimsoll/scenarios"
 )
 
 // refusal returns why the job could never pass, or would never test a change. It returns nil if no reason is known.
@@ -77,12 +79,15 @@ func (p *planner) refuseFiles() error {
 		return fmt.Errorf("the job runs in the top folder of the repository; run init there, with -f %s%s",
 			strings.TrimSpace(string(folder)), p.job.File)
 	}
+	if err := p.scenario.refuseRecordedValues(); err != nil {
+		return err
+	}
 	for _, path := range append(p.files(), p.job.File) {
 		if !filepath.IsLocal(path) {
 			return fmt.Errorf("the job can't read %s; name each file by its path within the repository, in the "+
 				"command and in %s", path, p.job.File)
 		}
-		if p.Options.Build == "" && exec.Command("git", "check-ignore", "--quiet", "--", path).Run() == nil {
+		if p.Options.Build == "" && isIgnored(path) {
 			return fmt.Errorf("the job can't read %s, which Git ignores; commit it, or take a secret from a variable",
 				path)
 		}
@@ -94,6 +99,27 @@ func (p *planner) refuseFiles() error {
 		return fmt.Errorf("the job would be red, because %s has a guessed %s; set the real traffic there and delete "+
 			"traffic.assumed, or delete the file and run check with --path and --rate",
 			p.job.File, strings.Join(assumed, " and "))
+	}
+	return nil
+}
+
+// isIgnored reports whether Git ignores the file at path. A file that Git tracks is not ignored.
+func isIgnored(path string) bool {
+	return exec.Command("git", "check-ignore", "--quiet", "--", path).Run() == nil
+}
+
+// CheckData returns an error if the scenario file at path names recorded values, which the job's checkout would lack.
+func CheckData(path string) error {
+	s, _ := readScenario(path) // the job on the runner may get the file, or its variables, later
+	return fault.BadInput(s.refuseRecordedValues())
+}
+
+// refuseRecordedValues returns an error if s names recorded values that the user has not chosen to add to Git.
+func (s scenario) refuseRecordedValues() error {
+	isKeptOut := func(path string) bool { return scenarios.IsRecorded(path) && isIgnored(path) }
+	if path, found := lists.Find(s.files, isKeptOut); found {
+		return fmt.Errorf("the job can't read %s, which Git ignores because recorded values may be personal; %s",
+			path, scenarios.DataForJob)
 	}
 	return nil
 }

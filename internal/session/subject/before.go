@@ -114,7 +114,9 @@ func isSameFile(a, b string) bool {
 // serviceBefore returns the local or Docker service of the scenario file at path under the load of now, and the text of
 // that file.
 func (r *Reader) serviceBefore(ctx context.Context, path string, now Subject) (b Before, text []byte, err error) {
-	file, text, err := r.Files().Read(path)
+	files := r.Files()
+	files.recordedDir = filepath.Dir(now.Path)
+	file, text, err := files.Read(path)
 	if err != nil {
 		return b, nil, fmt.Errorf("--before: %w", err)
 	}

@@ -26,6 +26,8 @@ type Files struct {
 	// Warn gets what is accepted, but may not be meant. With Lenient, that includes a variable that is not set.
 	Warn    func(text string)
 	Lenient bool
+	// recordedDir is as in scenarios.Environment.
+	recordedDir string
 }
 
 // Files returns a reader of scenario files that tells its warnings to the listeners.
@@ -56,7 +58,7 @@ func (f Files) Parse(path string, text []byte) (scenarios.File, error) {
 		p.Text = "warning: " + p.Text
 		f.Warn(p.String())
 	}
-	env := scenarios.Environment{Dir: filepath.Dir(path), LookupEnv: f.LookupEnv, Warn: warn}
+	env := scenarios.Environment{Dir: filepath.Dir(path), RecordedDir: f.recordedDir, LookupEnv: f.LookupEnv, Warn: warn}
 	if f.Lenient {
 		env.Unset = warn
 	}

@@ -92,7 +92,7 @@ func TestSilentServicesBehindTraefik(t *testing.T) {
 		}
 	}
 	s.writeAll(t, map[string]string{"said.txt": said})
-	s.script(t, "! grep -r "+testToken+" . && ! grep /items/sold plimsoll-learned/*/deployment-api*")
+	s.script(t, "! grep -r "+testToken+" . && ! grep -r --include='deployment-api*' /items/sold plimsoll-learned")
 	if strings.Contains(s.Kubectl(t, "-n", s.ns, "logs", "deploy/traefik"), "GET /items/new") {
 		t.Error("a request of the test has reached the gateway")
 	}
