@@ -17,6 +17,7 @@ var (
 		`charge|capture|redeem|confirm|verify|approve|accept|reject|decline|invite|join|leave|vote|toggle|` +
 		`enable|disable|(re)?send|mark|ack|pop|incr|track|click|callback|webhook|authorize|otp|` +
 		`(re)?run|exec|execute|trigger|cron|sync|import|migrate|refresh|reload|reindex|rebuild|restore|rotate|` +
+		`close|void|erase|terminate|suspend|abort|impersonate|truncate|deny|dismiss|renew|withdraw|rollback|reboot|` +
 		`(re)?start|stop|pause|resume|retry|quit|kill|panic)-`)
 	// actionKey is a parameter whose value says what the service is to do.
 	actionKey = regexp.MustCompile(`(?i)^(action|act|do|cmd|command|op|operation|task|mode|_?method|route|controller)$`)

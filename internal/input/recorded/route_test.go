@@ -142,7 +142,8 @@ func TestLooksLikeAction(t *testing.T) {
 		/deleteuser.php?id=7 /addtocart?id=1 /unsub/7 /?logout=1 /cart/add%2Ditem
 		/orders/77?approve=1 /logout.html /removeDog
 		/orders/7/cancel.html /api/send-all-pending-invoices /users/delete-all-my-data /a.gif?action=track
-		/unsubscribe.png?u=1 /admin/purge.png /admin/reindex.html /orders/7/cancel-and-refund-order`
+		/unsubscribe.png?u=1 /admin/purge.png /admin/reindex.html /orders/7/cancel-and-refund-order
+		/tickets/7/close /invoices/7/void /accounts/7/suspend`
 	const shows = `/events?start=0&q=run /list?start=1 /orders?sort=updated /settings /address/7 /blog/layout
 		/me?token=removed /assets/create-C3x9.js /style.min.css /icons/delete.svg
 		/blog/how-to-set-up-dns /docs/install.html /docs/install /create-C3x9.js?v=1.2 /items?include_deleted=false`
