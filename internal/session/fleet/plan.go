@@ -60,7 +60,7 @@ func (r *batch) confirm(ctx context.Context, ask session.Ask) error {
 	b.WriteString(r.headersText())
 	if learned {
 		b.WriteString("\nEach test:" + indented(r.each.Cluster.SharedPlan()))
-		fmt.Fprintf(&b, "\nThe learned traffic is in %s. Its paths and ids are real, and may name people.\n"+
+		fmt.Fprintf(&b, "\nThe learned traffic is in %s, which Git ignores.\n"+
 			"To change what is sent, answer no, edit those files, and run the same command again. "+
 			"To learn anew, delete them", learnedFolder)
 	} else if runs := r.execPlan(); runs != nil {
