@@ -122,7 +122,7 @@ func newTrialData(r Run, t trial.Trial) trialData {
 	d.T = pick(func(s trial.Second) float64 { return s.At.Seconds() })
 	d.Offered = pick(func(s trial.Second) float64 { return s.Offered })
 	d.Throughput = pick(func(s trial.Second) float64 { return s.Throughput })
-	d.Failed = pick(func(s trial.Second) float64 { return float64(s.Failed) })
+	d.Failed = pick(trial.Second.FailedRate)
 	d.P50 = pick(func(s trial.Second) float64 { return milliseconds(s.P50) })
 	d.P99 = pick(func(s trial.Second) float64 { return milliseconds(s.P99) })
 	for _, c := range t.Step.Settings {

@@ -2,6 +2,7 @@ package reports
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -161,7 +162,8 @@ func sampled(seconds []trial.Second) []trial.Second {
 func hitsTable(o trial.Observation) document.Table {
 	g := document.Table{Head: []string{"Time", "Offered", "Throughput", "Failed"}, Amounts: true}
 	for _, s := range sampled(o.Seconds) {
-		g.Rows = append(g.Rows, []string{clock(s.At), units.Rate(s.Offered), units.Rate(s.Throughput), fmt.Sprint(s.Failed)})
+		failed := fmt.Sprintf("%.0f", math.Ceil(s.FailedRate()))
+		g.Rows = append(g.Rows, []string{clock(s.At), units.Rate(s.Offered), units.Rate(s.Throughput), failed})
 	}
 	return g
 }

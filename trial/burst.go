@@ -43,6 +43,9 @@ const calmSeconds = 3
 // RecoveryOf a trial with a burst; nil if the workload did not recover. It has once hits are answered within the SLOs, or nearly as
 // before the burst.
 func RecoveryOf(goal Goal, t Trial) *Recovery {
+	if slices.ContainsFunc(t.Observation.Seconds, Second.isMerged) {
+		return t.Observation.Recovery
+	}
 	goal = goal.HeldTo(t.Step.Standard)
 	stages := t.Step.Load(goal.Scenario(t.Step.Scenario)).Stages
 	began, ended := stages[0].For, stages[0].For+stages[1].For

@@ -46,6 +46,9 @@ const (
 // ColdUseOf is that of the replica which took most until Ready; nil if t did not measure a start.
 func ColdUseOf(t Trial, container string, warm WarmUse) (most *ColdUse) {
 	o := t.Observation
+	if at := slices.IndexFunc(o.Seconds, Second.isMerged); at >= 0 {
+		o.Seconds = o.Seconds[:at] // merged rows are too coarse for the windows below
+	}
 	for i, c := range o.Containers {
 		if c.Container != container || c.StartupCPU == nil || o.Startup == nil || *o.Startup <= 0 {
 			continue

@@ -41,7 +41,9 @@ func (g Goal) NextLeakTrial(trials, before []Trial) (Step, bool) {
 	var withoutLoad int
 	for _, t := range trials {
 		if t.Step.Purpose == LiveData {
-			spent += time.Duration(len(t.Observation.Seconds)) * time.Second
+			for _, s := range t.Observation.Seconds {
+				spent += s.Length()
+			}
 		}
 		if t.Step.Purpose == LiveData && len(t.Observation.Seconds) == 0 {
 			withoutLoad++

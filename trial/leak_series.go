@@ -62,8 +62,8 @@ func (r podRun) each(container string, visit func(hits float64, c ContainerSecon
 			if o.Load == nil { // another load tool does not report its hits
 				s.Throughput = cmp.Or(s.Throughput, s.Offered, t.Step.Rate)
 			}
-			hits += s.Throughput / float64(replicas)
-			took += time.Second
+			hits += s.Throughput * s.Length().Seconds() / float64(replicas)
+			took += s.Length()
 			if at < len(s.Containers) && s.At > afterPause {
 				visit(hits, s.Containers[at])
 			}

@@ -77,6 +77,8 @@ type Observation struct {
 	LostToEvictions time.Duration `json:"lost_to_evictions_ns,omitempty"`
 	// Seconds of load, warm-up included.
 	Seconds []Second `json:"seconds,omitempty"`
+	// Recovery from the burst is absent unless there was one, and the seconds that showed it are merged.
+	Recovery *Recovery `json:"recovery,omitempty"`
 	// Invalid holds every reason why this trial can't be judged.
 	Invalid []Doubt `json:"invalid,omitempty"`
 	// Closing is how long the last counters took to arrive after the load.
@@ -200,8 +202,8 @@ type KindLoad struct {
 	ExtraOK   int64 `json:"extra_ok_hits,omitempty"`
 	// Statuses counts the replies by status of HTTP, or of gRPC (0–16).
 	Statuses map[int]int64 `json:"replies_by_status"`
-	// Unexpected is the first reply that did not count as ok: status, address of a redirect, beginning of the body. FirstError
-	// is that of the first hit without a reply. Either may be empty.
+	// Unexpected is the first reply that did not count as ok: its status, and why it failed. Only old files have its
+	// body. FirstError is that of the first hit without a reply. Either may be empty.
 	Unexpected string `json:"first_unexpected_reply,omitempty"`
 	FirstError string `json:"first_error,omitempty"`
 	// ErrorPages counts the replies that failed as "a log-in page" or with "GraphQL errors".
@@ -237,6 +239,8 @@ type ContainerUse struct {
 	CPU    *float64 `json:"cpu_cores"`
 	CPUP95 *float64 `json:"cpu_p95_cores"`
 	CPUMax *float64 `json:"cpu_max_cores"`
+	// Warm is the CPU at the end of the trial. It is absent unless seconds of the trial are merged.
+	Warm *WarmUse `json:"warm_cpu,omitempty"`
 	// StartupCPU is the CPU time until Ready; nil if the container was not started for this trial.
 	StartupCPU *float64 `json:"startup_cpu_seconds"`
 	// Periods are nil without a CPU limit, or if they could not be read.
@@ -332,8 +336,12 @@ type Kill struct {
 	Output []string `json:"output,omitempty"`
 }
 
-// Second is one second of a trial.
+// Second is one second of a trial, or several of a long trial.
 type Second struct {
+	// Merged is the number of seconds in this row; absent: one. In a merged row, rates and CPU are means, P50 is the
+	// median, Failed the sum, and P99 and InFlight the largest. Such rows come in pairs: the first has the lowest
+	// memory, live data and descriptors of the pair, and the second the highest.
+	Merged int `json:"merged_seconds,omitempty"`
 	// At is the end of the second, since the load began.
 	At         time.Duration `json:"at_ns"`
 	Warmup     bool          `json:"warmup,omitempty"`

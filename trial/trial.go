@@ -142,6 +142,7 @@ func RunTrial(ctx context.Context, goal Goal, step Step, number int, runner Runn
 	}
 	trial := Trial{Number: number, Step: step, Observation: observation, Elapsed: clock() - began}
 	trial.Verdict = Judge(goal, step, observation)
+	trial.Observation = withMergedSeconds(goal, trial)
 	return trial, nil
 }
 

@@ -36,29 +36,12 @@ const (
 // WarmUseOf takes the end of the constant load of t, on which the trial was judged to have settled. peak is the highest rate that the
 // request has to serve. The result is nil if the usage is not known.
 func WarmUseOf(goal Goal, t Trial, container string, peak float64) (busiest *WarmUse) {
-	o, load := t.Observation, t.Step.Load(goal.Scenario(t.Step.Scenario))
-	from, to := constantPart(load, t.Step.Settle != nil)
-	for i, c := range o.Containers {
+	for i, c := range t.Observation.Containers {
 		if c.Container != container || c.CPU == nil {
 			continue
 		}
-		use := WarmUse{Trial: t.Number, Mean: *c.CPU, P95: *c.CPU}
-		if o.Load != nil {
-			use.Rate = o.Load.Offered
-		}
-		if cpu := usageOf(o, i, false).between(from, to); len(cpu.at) >= leastSamples {
-			cpu = cpu.last(0.25)
-			use.Rate = offered(o, cpu.at[0], cpu.at[len(cpu.at)-1])
-			perPod := use.Rate / float64(max(goal.Replicas, 1))
-			if perPod > 0 && perPod*usageWindow.Seconds() < windowHits {
-				use.Window = time.Duration(math.Ceil(windowHits/perPod)) * time.Second
-			} else {
-				cpu = cpu.withoutWarmUp()
-			}
-			windows := cpu.means(max(use.Window, usageWindow))
-			slices.Sort(windows)
-			use.Mean, use.P95 = lists.Mean(cpu.values), windows[int(math.Ceil(0.95*float64(len(windows))))-1]
-		}
+		use := *warmUseAt(goal, t, i)
+		use.Trial = t.Number
 		if use.AtPeak = use.P95; use.Rate > 0 && peak > sameRate*use.Rate {
 			use.AtPeak *= peak / use.Rate
 		}
@@ -67,6 +50,34 @@ func WarmUseOf(goal Goal, t Trial, container string, peak float64) (busiest *War
 		}
 	}
 	return busiest
+}
+
+// warmUseAt returns the usage of the container at this index without AtPeak, or nil if the usage is not known.
+func warmUseAt(goal Goal, t Trial, i int) *WarmUse {
+	o := t.Observation
+	c := o.Containers[i]
+	if c.Warm != nil || c.CPU == nil {
+		return c.Warm
+	}
+	use := WarmUse{Trial: t.Number, Mean: *c.CPU, P95: *c.CPU}
+	if o.Load != nil {
+		use.Rate = o.Load.Offered
+	}
+	from, to := constantPart(t.Step.Load(goal.Scenario(t.Step.Scenario)), t.Step.Settle != nil)
+	if cpu := usageOf(o, i, false).between(from, to); len(cpu.at) >= leastSamples {
+		cpu = cpu.last(0.25)
+		use.Rate = offered(o, cpu.at[0], cpu.at[len(cpu.at)-1])
+		perPod := use.Rate / float64(max(goal.Replicas, 1))
+		if perPod > 0 && perPod*usageWindow.Seconds() < windowHits {
+			use.Window = time.Duration(math.Ceil(windowHits/perPod)) * time.Second
+		} else {
+			cpu = cpu.withoutWarmUp()
+		}
+		windows := cpu.means(max(use.Window, usageWindow))
+		slices.Sort(windows)
+		use.Mean, use.P95 = lists.Mean(cpu.values), windows[int(math.Ceil(0.95*float64(len(windows))))-1]
+	}
+	return &use
 }
 
 // String is like "it used 145m when warm (p95 of 15 s averages late in trial 7)".

@@ -158,8 +158,8 @@ func servedNothing(t trial.Trial) bool {
 	var served, offered float64
 	for _, s := range t.Observation.Seconds {
 		if kills := t.Observation.Kills; len(kills) == 0 || (kills[0].At >= shortestLife && s.At <= kills[0].At) {
-			served += s.Throughput
-			offered += s.Offered
+			served += s.Throughput * s.Length().Seconds()
+			offered += s.Offered * s.Length().Seconds()
 		}
 	}
 	return served == 0 || served < (1-mostlyFailed)*offered

@@ -14,7 +14,7 @@ import (
 // of one version is paired with the same part of the other, so what disturbs both at once cancels out.
 
 const (
-	// partLength is the time of one part.
+	// partLength is the time of one part, unless the merged seconds of a long soak are longer.
 	partLength = 10 * time.Second
 	// leastParts give a noise.
 	leastParts = 3
@@ -90,9 +90,13 @@ func pairedDifference(was, now reading, before, after trial.Trial) Difference {
 func partsOf(f Figure, before, after trial.Trial) (old, fresh []float64) {
 	end := min(before.Observation.Warmup+before.Observation.Window, after.Observation.Warmup+after.Observation.Window)
 	first := after.Observation.Warmup + (end-after.Observation.Warmup)/4
-	for to := end; to-partLength >= first-time.Second; to -= partLength {
-		x := f.scaled(valueIn(f, before.Observation, to-partLength, to))
-		y := f.scaled(valueIn(f, after.Observation, to-partLength, to))
+	length := partLength
+	for _, s := range slices.Concat(before.Observation.Seconds, after.Observation.Seconds) {
+		length = max(length, s.Length()) // each part needs a row of both soaks
+	}
+	for to := end; to-length >= first-time.Second; to -= length {
+		x := f.scaled(valueIn(f, before.Observation, to-length, to))
+		y := f.scaled(valueIn(f, after.Observation, to-length, to))
 		if sum := x + y; !math.IsNaN(sum) && !math.IsInf(sum, 0) {
 			old = append(old, x)
 			fresh = append(fresh, y)

@@ -11,6 +11,7 @@ const limitsHead = `
 
 Plimsoll exits with code 2 if a file exceeds its limit. A gzipped file counts with its unpacked size.
 Access logs and HAR files may have any size, and Plimsoll leaves out a request whose line, path or body is too large.
+A trial of more than an hour [keeps coarser samples](internals/files.md#long-trials), so a long soak fits these limits.
 
 |Input|Limit|
 |---|--:|
