@@ -59,7 +59,8 @@ func runCommand(ctx context.Context, plan Plan, secrets *redact.Filter) (Result,
 	plan.Closed, plan.Traffic.Hits = true, nil // no schedule that it was late for
 	running, end := context.WithCancel(ctx)
 	defer end()
-	rows := &hitRows{plan: plan, recorder: newRecorder(plan), failures: failures{secrets: func() *redact.Filter { return secrets }}}
+	rows := &hitRows{plan: plan, recorder: newRecorder(plan),
+		failures: failures{secrets: func() *redact.Filter { return secrets }, onReply: plan.OnReply}}
 	tooLate := time.AfterFunc(commandStart, end)
 	defer tooLate.Stop()
 	before := readProcessCounters()
@@ -284,7 +285,7 @@ func (h *hitRows) kind(name string) int {
 	h.kinds = append(h.kinds, name)
 	h.recorder.kinds = append(h.recorder.kinds, newTallies(1)...)
 	h.recorder.statuses = append(h.recorder.statuses, map[int]int64{})
-	h.failures.kinds = append(h.failures.kinds, kindFailures{})
+	h.failures.kinds = append(h.failures.kinds, kindFailures{name: h.failures.secrets().Foreign(name)})
 	return len(h.kinds) - 1
 }
 

@@ -209,6 +209,7 @@ func TestFaultsHaveOutcomes(t *testing.T) {
 // machine makes.
 func wantAll(t *testing.T, plan Plan, want Outcome, says string) Result {
 	t.Helper()
+	quoted := quotesOf(&plan)
 	result, err := Run(t.Context(), plan)
 	if err != nil {
 		t.Fatal(err)
@@ -217,7 +218,7 @@ func wantAll(t *testing.T, plan Plan, want Outcome, says string) Result {
 	if result.Hits == 0 || result.Outcomes[want]+late != result.Hits || late == result.Hits {
 		t.Errorf("outcomes %v of %d requests, want all %s; errors: %v", result.Outcomes, result.Hits, want, result.Errors)
 	}
-	if says != "" && !strings.Contains(result.Errors[want], says) {
+	if !quoted.say(result.Errors[want], says) {
 		t.Errorf("error %q, want it to say %q", result.Errors[want], says)
 	}
 	return result

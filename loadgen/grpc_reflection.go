@@ -27,11 +27,12 @@ const reflectionTimeout = 10 * time.Second
 
 // reflector asks a server for the descriptors of its .proto files.
 type reflector struct {
-	conn  *grpc.ClientConn
-	files map[string]*descriptorpb.FileDescriptorProto
+	conn    *grpc.ClientConn
+	files   map[string]*descriptorpb.FileDescriptorProto
+	onReply ReplyFunc
 }
 
-func newReflector(e *endpoint, secure *tls.Config) (*reflector, error) {
+func newReflector(e *endpoint, secure *tls.Config, onReply ReplyFunc) (*reflector, error) {
 	address, err := e.address()
 	if err != nil {
 		return nil, fmt.Errorf("server reflection: %w", err)
@@ -44,7 +45,7 @@ func newReflector(e *endpoint, secure *tls.Config) (*reflector, error) {
 	if err != nil {
 		return nil, fmt.Errorf("server reflection: %w", err)
 	}
-	return &reflector{conn: conn, files: map[string]*descriptorpb.FileDescriptorProto{}}, nil
+	return &reflector{conn: conn, files: map[string]*descriptorpb.FileDescriptorProto{}, onReply: onReply}, nil
 }
 
 // filesWith returns the file that defines name, its imports, and the files of earlier calls.
@@ -69,15 +70,26 @@ func (r *reflector) filesWith(ctx context.Context, name protoreflect.FullName) (
 	case status.Code(err) == codes.Unimplemented:
 		return nil, errors.New("the server has no reflection; " + remedy)
 	case unanswered(err):
-		return nil, fmt.Errorf("server reflection: %w", err)
+		return nil, fmt.Errorf("server reflection: %w", r.withoutMessage(err))
 	case err != nil:
-		return nil, fmt.Errorf("server reflection: %w; if the name is right, %s", err, remedy)
+		return nil, fmt.Errorf("server reflection: %w; if the name is right, %s", r.withoutMessage(err), remedy)
 	}
 	files, err := protodesc.NewFiles(&descriptorpb.FileDescriptorSet{File: slices.Collect(maps.Values(r.files))})
 	if err != nil {
 		return nil, fmt.Errorf("the server's reflection sends invalid descriptors (%w); %s", err, remedy)
 	}
 	return files, nil
+}
+
+// withoutMessage returns err without the message that a server has given to its status, and passes the message on as a
+// Quote. A message about a server that was not reached stays, because the client writes that message.
+func (r *reflector) withoutMessage(err error) error {
+	s, isStatus := status.FromError(err)
+	if !isStatus || slices.Contains([]codes.Code{codes.Unavailable, codes.DeadlineExceeded, codes.Canceled}, s.Code()) {
+		return err
+	}
+	r.onReply.tell(Quote{"server reflection", s.Code().String(), s.Code().String() + " " + s.Message()})
+	return status.Error(s.Code(), "only a terminal shows the message")
 }
 
 // unanswered is true if the server was not reached or was overloaded, which says nothing about its methods.

@@ -35,7 +35,7 @@ func openGRPCSchema(ctx context.Context, run *runState, secure *tls.Config) (s *
 	if g := run.plan.Traffic.GRPC; g != nil && len(g.ProtoFiles) > 0 {
 		err = s.compile(ctx, g)
 	} else {
-		s.server, err = newReflector(run.endpoints[0], secure)
+		s.server, err = newReflector(run.endpoints[0], secure, run.plan.OnReply)
 	}
 	s.Types = dynamicpb.NewTypes(s.files)
 	return s, err

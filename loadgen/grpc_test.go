@@ -143,9 +143,14 @@ func TestGRPCOverTLS(t *testing.T) {
 func TestOnceGRPC(t *testing.T) {
 	plan := grpcPlan("http://"+grpcServer(t, true), "unknown")
 	plan.Once = true
+	quoted := quotesOf(&plan)
 	r, err := Run(t.Context(), plan)
-	if err != nil || len(r.Answers) != 1 || r.Answers[0].Got != "5 NOT_FOUND no such service" || !r.Answers[0].Replied || r.Answers[0].Expected {
-		t.Errorf("%+v, %v", r.Answers, err)
+	if err != nil || len(r.Answers) != 1 {
+		t.Fatalf("%+v, %v", r.Answers, err)
+	}
+	a := r.Answers[0]
+	if a.Got != "5 NOT_FOUND" || !a.Replied || a.Expected || quoted.of(a.Hit) != "5 NOT_FOUND no such service" {
+		t.Errorf("%+v, %+v", a, quoted.all)
 	}
 }
 

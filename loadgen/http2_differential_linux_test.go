@@ -44,6 +44,7 @@ func wantAlike(t *testing.T, plan Plan, want Outcome) (sent int64) {
 	var told [2]string
 	for i, name := range []string{"event loop", "library"} {
 		plan.Traffic.FollowRedirects = name == "library"
+		quoted := quotesOf(&plan)
 		var r Result
 		for tries := 0; r.Outcomes[Late] == r.Hits; tries++ {
 			var err error
@@ -55,6 +56,9 @@ func wantAlike(t *testing.T, plan Plan, want Outcome) (sent int64) {
 			t.Errorf("%s: outcomes %v of %d requests, want all %s; errors: %v", name, r.Outcomes, r.Hits, want, r.Errors)
 		}
 		told[i] = fmt.Sprint(slices.Sorted(maps.Keys(r.Kinds[0].Statuses)), r.Kinds[0].Unexpected)
+		if r.Kinds[0].Unexpected != nil {
+			told[i] += quoted.of(r.Kinds[0].Name)
+		}
 	}
 	if told[0] != told[1] {
 		t.Errorf("the event loop tells %s, the library %s", told[0], told[1])

@@ -29,7 +29,8 @@ func (p jsonPath) find(document []byte) (string, jsonparser.ValueType, error) {
 		switch kind {
 		case jsonparser.Object:
 			if value, kind, _, err = jsonparser.Get(parent, key); err != nil {
-				return "", kind, fmt.Errorf("without %s in its JSON (its keys: %s)", p.text, keysOf(parent))
+				err = fmt.Errorf("without %s in its JSON", p.text)
+				return "", kind, quotingError{err, " (its keys: " + keysOf(parent) + ")"}
 			}
 		case jsonparser.Array:
 			elements := elementsOf(parent)

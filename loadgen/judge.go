@@ -3,6 +3,7 @@ package loadgen
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/url"
 	"slices"
@@ -33,8 +34,16 @@ type verdict struct {
 	outcome outcomeIndex
 	// why completes "200, but …". It is empty if the status or expect.body_contains explains the outcome.
 	why string
+	// quoted goes on after why with values from a reply, which are only for a Quote.
+	quoted string
 	// errorPage is scenarios.LoginPage, scenarios.GraphQLErrors or empty.
 	errorPage string
+}
+
+// quotingError has the why of a verdict, and what it quotes.
+type quotingError struct {
+	error
+	quoted string
 }
 
 // replyChecks are what a hit asks of a reply beyond its status and a text. Most hits have none.
@@ -50,7 +59,9 @@ type replyChecks struct {
 }
 
 type expectedField struct {
-	path  jsonPath
+	path jsonPath
+	// text is the value as the scenario file has it.
+	text  string
 	value template
 }
 
@@ -66,7 +77,7 @@ func (h *hitKind) compileChecks(hit scenarios.Hit, n *vocabulary) error {
 		if err != nil {
 			return fmt.Errorf("expect.json: %w", err)
 		}
-		h.fields = append(h.fields, expectedField{newJSONPath(expected.Path), value})
+		h.fields = append(h.fields, expectedField{newJSONPath(expected.Path), expected.Value, value})
 	}
 	return nil
 }
@@ -80,10 +91,14 @@ func (h *hitKind) judge(r *received, v values) verdict {
 		return verdict{outcome: outcomeUnexpectedStatus}
 	}
 	if why := h.loginPage.find(r); why != "" {
-		return verdict{outcomeUnexpectedBody, why, scenarios.LoginPage}
+		judged := verdict{outcome: outcomeUnexpectedBody, why: why, errorPage: scenarios.LoginPage}
+		if r.redirectedTo != nil {
+			judged.quoted = " " + r.redirectedTo.Path
+		}
+		return judged
 	}
 	if h.graphQL && hasGraphQLErrors(r.body.bytes) {
-		return verdict{outcomeUnexpectedBody, "it has GraphQL errors", scenarios.GraphQLErrors}
+		return verdict{outcome: outcomeUnexpectedBody, why: "it has GraphQL errors", errorPage: scenarios.GraphQLErrors}
 	}
 	if !r.found {
 		return verdict{outcome: outcomeUnexpectedBody}
@@ -96,7 +111,8 @@ func (h *hitKind) judge(r *received, v values) verdict {
 		err = h.saves[i].save(r, v.visit)
 	}
 	if err != nil {
-		return verdict{outcome: outcomeUnexpectedBody, why: err.Error()}
+		quoting, _ := errors.AsType[quotingError](err)
+		return verdict{outcome: outcomeUnexpectedBody, why: err.Error(), quoted: quoting.quoted}
 	}
 	return verdict{outcome: outcomeOK}
 }
@@ -131,7 +147,11 @@ func (f expectedField) check(document []byte, want string) error {
 	case got == want || (kind == jsonparser.Number && sameDecimal(got, want)):
 		return nil
 	}
-	return fmt.Errorf("%s in its JSON is not %q", f.path.text, want)
+	err = fmt.Errorf("%s in its JSON is not %q", f.path.text, f.text)
+	if want != f.text {
+		return quotingError{err, fmt.Sprintf(" (%q)", want)}
+	}
+	return err
 }
 
 // sameDecimal reports whether two texts such as 9.50 and 9.5 are the same number. Two whole numbers have to be equal as

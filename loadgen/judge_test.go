@@ -72,13 +72,15 @@ func TestAnErrorPageNeverPasses(t *testing.T) {
 		server.Closed = false
 		for _, c := range cases {
 			plan := withTraffic(t, server, c.keys+"\n  hits: [{name: page, "+c.hit+"}]", nil)
+			quoted := quotesOf(&plan)
 			r := mustRun(t, plan)
-			isRight := (r.Outcomes[OK] == 1) == (c.fails == "") && strings.Contains(r.Errors[UnexpectedBody], c.fails)
+			isRight := (r.Outcomes[OK] == 1) == (c.fails == "") && quoted.say(r.Errors[UnexpectedBody], c.fails)
 			if !isRight && r.Outcomes[Late] == 0 {
 				t.Errorf("%s %s: %v, %v", c.keys, c.hit, r.Outcomes, r.Errors)
 			}
 			plan.Once = true
-			if a := mustRun(t, plan).Answers[0]; a.Expected != (c.fails == "") || !strings.Contains(a.Got, c.fails) {
+			quoted = quotesOf(&plan)
+			if a := mustRun(t, plan).Answers[0]; a.Expected != (c.fails == "") || !quoted.say(a.Got, c.fails) {
 				t.Errorf("%s %s, rehearsed: %v", c.keys, c.hit, a)
 			}
 		}
@@ -97,8 +99,8 @@ func TestRedirectsThatWereFollowedAreCounted(t *testing.T) {
 	plan := withTraffic(t, planFor(testServer(t, errorPages), 50, 200*time.Millisecond), `
 	follow_redirects: true
 	hits: [{name: shop, path: /shop}]`, nil)
-	r := wantAll(t, plan, OK, "")
-	wantText(t, r, fmt.Sprintf("%d redirected, the first to /en/shop/", r.Outcomes[OK]))
+	r := wantAll(t, plan, OK, "a redirect to /en/shop/, which was followed")
+	wantText(t, r, fmt.Sprintf("%d redirected\n", r.Outcomes[OK]))
 }
 
 func TestAStreamIsNamed(t *testing.T) {

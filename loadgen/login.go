@@ -279,7 +279,7 @@ func lostItsSession(k KindResult) bool {
 	}
 	status := k.Unexpected.Status
 	isDenied := status == http.StatusUnauthorized || status == http.StatusForbidden
-	return isDenied || k.ErrorPages[scenarios.LoginPage] > 0 || redact.LoginPageIn(k.Unexpected.String()) != ""
+	return isDenied || k.ErrorPages[scenarios.LoginPage] > 0 || redact.LeadsToLoginPage(k.Unexpected.String())
 }
 
 // begin logs in and sends the setup. It returns the answers that end the run there.

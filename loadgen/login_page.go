@@ -89,7 +89,7 @@ func (c *loginPageCheck) find(r *received) string {
 		// The same page at a longer path, such as /en/shop/ for /shop, may have a log-in form in its corner.
 		isOtherPage := c.form || !strings.Contains(to.Path, c.path) || to.RawQuery != ""
 		if loginAddress.MatchString(to.Path) || (isOtherPage && asksForPassword(r.body.bytes)) {
-			return "it was redirected to the log-in page " + to.Path
+			return "it was redirected to the log-in page"
 		}
 		return ""
 	}

@@ -106,7 +106,7 @@ func TestLoginRefused(t *testing.T) {
 			t.Login.Hit.Data.Rows = users.Rows[:1]
 			t.Login.Save[0].JSON = "access_token"
 		},
-			"POST /login → 200, but without access_token in its JSON (its keys: data, expires_in)"},
+			"POST /login → 200, but without access_token in its JSON"},
 		{func(t *scenarios.Traffic) { t.Login.Hit.Data.Rows = users.Rows[:1]; t.Login.Save[1].Cookie = "session" },
 			"POST /login → 200, but without a cookie session (its cookies: sid)"},
 	} {

@@ -24,7 +24,7 @@ import (
 
 // Answer is what one hit was answered with, outside of any load.
 type Answer struct {
-	// Hit is its name in the scenario file, Sent what it asked for: "GET /orders".
+	// Hit is its name in the scenario file, Sent what it asked for, without values: "GET /orders/{id}".
 	Hit  string `json:"hit"`
 	Sent string `json:"sent"`
 	// Got is the status, or else the unexpected reply or the error: "302 to /login".
@@ -171,6 +171,7 @@ type single struct {
 	client  *http.Client
 	secrets func() *redact.Filter
 	service service
+	onReply ReplyFunc
 }
 
 func newSingle(plan Plan, secrets func() *redact.Filter) (*single, error) {
@@ -179,7 +180,7 @@ func newSingle(plan Plan, secrets func() *redact.Filter) (*single, error) {
 		return nil, err
 	}
 	client, err := onceClient(plan, home)
-	return &single{home, client, secrets, serviceOf(&plan)}, err
+	return &single{home, client, secrets, serviceOf(&plan), plan.OnReply}, err
 }
 
 func (s *single) close() { s.client.CloseIdleConnections() }
@@ -198,10 +199,10 @@ func (s *single) sendAll(ctx context.Context, t *traffic, kinds []hitKind) []Ans
 // send returns no reply if none came. If v has a visit, that gets the cookies and the saved values.
 func (s *single) send(ctx context.Context, kind *hitKind, v values) (a Answer, reply *http.Response, text []byte) {
 	secrets := func() *redact.Filter { return s.secrets().With(v.visit.hidden()) }
-	a = Answer{Hit: kind.name, Sent: without(secrets(), kind.method+" "+string(kind.path.append(nil, v)))}
+	a = Answer{Hit: kind.name, Sent: without(secrets(), kind.route)}
 	request, body, err := parseHit(kind.append(nil, v))
 	if err != nil {
-		a.Got = secrets().Foreign(err.Error())
+		a.Got = s.onReply.describeError(secrets(), kind.name, err.Error())
 		return a, nil, nil
 	}
 	request.RequestURI = ""
@@ -215,13 +216,13 @@ func (s *single) send(ctx context.Context, kind *hitKind, v values) (a Answer, r
 	began := time.Now()
 	reply, err = client.Do(withBody(request.WithContext(ctx), body))
 	if err != nil {
-		a.Got = secrets().Foreign(whyNoReply(err, time.Since(began)))
+		a.Got = s.onReply.describeError(secrets(), kind.name, whyNoReply(err, time.Since(began)))
 		return a, nil, nil
 	}
 	text, err = io.ReadAll(io.LimitReader(reply.Body, longestBody))
 	_ = reply.Body.Close() // nothing more is read
 	if err != nil {
-		a.Got = secrets().Foreign(whyNoEnd(err, time.Since(began), reply))
+		a.Got = s.onReply.describeError(secrets(), kind.name, whyNoEnd(err, time.Since(began), reply))
 		return a, nil, nil
 	}
 	trail.keepCookies(reply)
@@ -241,12 +242,8 @@ func (s *single) send(ctx context.Context, kind *hitKind, v values) (a Answer, r
 	if a.Expected {
 		return a, reply, text
 	}
-	described := describe(secrets(), r, judged)
-	if kind.name == LoginName && judged.why != "" { // the body may hold a token that was not saved
-		described.Body = ""
-	}
 	a.RedirectsTo = without(secrets(), otherOrigin(request, reply))
-	a.Got = described.String()
+	a.Got = s.onReply.describe(secrets(), kind.name, r, judged).String()
 	a.ErrorPage = judged.errorPage
 	if judged.outcome == outcomeUnexpectedBody && judged.why == "" {
 		a.Got += fmt.Sprintf(", without %q in its body", kind.search.text)

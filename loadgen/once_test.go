@@ -40,13 +40,14 @@ func TestOnce(t *testing.T) {
 	}{
 		{scenarios.Hit{Path: "/login"}, false, "GET /login → 200", true},
 		{scenarios.Hit{Path: "/login", BodyContains: "sign"}, false, "GET /login → 200", true},
-		{scenarios.Hit{Path: "/login", BodyContains: "cart"}, false, `GET /login → 200 sign in, without "cart" in its body`, false},
-		{scenarios.Hit{Path: "/orders"}, false, "GET /orders → 302 to /login <a href=\"/login\">Found</a>.", false},
+		{scenarios.Hit{Path: "/login", BodyContains: "cart"}, false,
+			`GET /login → 200, without "cart" in its body`, false},
+		{scenarios.Hit{Path: "/orders"}, false, "GET /orders → 302 to /login", false},
 		{scenarios.Hit{Path: "/orders", Status: []int{302}}, false, "GET /orders → 302", true},
 		{scenarios.Hit{Path: "/orders"}, true,
-			"GET /orders → 200, but it was redirected to the log-in page /login", false},
+			"GET /orders → 200, but it was redirected to the log-in page", false},
 		{scenarios.Hit{Path: "/orders", AllowLoginPage: true}, true, "GET /orders → 200", true},
-		{scenarios.Hit{Path: "/none"}, false, "GET /none → 404 404 page not found", false},
+		{scenarios.Hit{Path: "/none"}, false, "GET /none → 404", false},
 		{scenarios.Hit{Path: "/orders", Method: "POST", Body: scenarios.NewSecret("{}")}, false, "POST /orders → 401", false},
 		{scenarios.Hit{Path: "/orders", Method: "POST", Body: scenarios.NewSecret("{}"), Headers: token}, false, "POST /orders → 200", true},
 	} {

@@ -6,44 +6,59 @@ import (
 	"fmt"
 	"net/url"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"unicode/utf8"
 
 	"github.com/plimsoll/plimsoll/internal/display/redact"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
-// Reply is one that the scenario file does not expect, without secrets.
+// Reply is one that the scenario file does not expect. It holds nothing that the service wrote, because no filter knows
+// personal data. Only a Quote does.
 type Reply struct {
 	// Status of HTTP, or of gRPC (0–16).
 	Status int `json:"status"`
-	// Location of a redirect.
+	// Location is set for a redirect to a log-in page, as redact.LoginPage returns it.
 	Location string `json:"location,omitempty"`
-	// Body holds the first 200 bytes, or the message of gRPC.
-	Body string `json:"body,omitempty"`
 	// Why completes "200, but …" for a reply whose status is expected.
 	Why string `json:"why,omitempty"`
 }
 
-// String is like "302 to /login" or `401 {"error":"token expired"}`.
+// String is like "302 to /login" or "200, but it has GraphQL errors".
 func (r Reply) String() string {
 	text := scenarios.StatusText(r.Status)
 	if r.Location != "" {
 		text += " to " + r.Location
 	}
-	separator := " "
 	if r.Why != "" {
 		text += ", but " + r.Why
-		separator = ": "
-	}
-	if body := strings.Join(strings.Fields(r.Body), " "); body != "" {
-		text += separator + body
 	}
 	return text
 }
 
-// keptBody is how much of a body a Reply holds, in bytes.
+// Quote is an unexpected reply or an error, with what the service wrote. Show it only on a terminal, and never save it.
+type Quote struct {
+	// Hit is the name in the scenario file. Brief is what the result says instead of Text, such as "401".
+	Hit   string `json:"hit"`
+	Brief string `json:"brief"`
+	// Text is like `401 {"error":"token expired"}`, without the secrets of the traffic.
+	Text string `json:"text"`
+}
+
+// ReplyFunc gets quotes, from any goroutine, and must not block.
+type ReplyFunc func(Quote)
+
+// tell passes a quote on, unless f is nil or the result says all of it.
+func (f ReplyFunc) tell(q Quote) {
+	if f != nil && q.Text != q.Brief {
+		f(q)
+	}
+}
+
+// keptBody is how much of a body a Quote holds, in bytes.
 const keptBody = 200
 
 // replyBody is a body as it came, or its beginning.
@@ -52,23 +67,40 @@ type replyBody struct {
 	coding coding
 }
 
-func newReply(secrets *redact.Filter, status int, location string, body replyBody) Reply {
-	text, unpacked := body.coding.unpacked(body.bytes, keptBody)
+// beginning returns the first bytes of the body as one line, unpacked and without secrets.
+func (b replyBody) beginning(secrets *redact.Filter) string {
+	text, unpacked := b.coding.unpacked(b.bytes, keptBody)
 	text = text[:min(len(text), keptBody)]
-	if body.coding != "" && !unpacked && (!utf8.Valid(text) || bytes.ContainsRune(text, 0)) {
-		text = fmt.Appendf(nil, "(a body with Content-Encoding %.40q that could not be unpacked)", body.coding)
+	if b.coding != "" && !unpacked && (!utf8.Valid(text) || bytes.ContainsRune(text, 0)) {
+		text = fmt.Appendf(nil, "(a body with Content-Encoding %.40q that could not be unpacked)", b.coding)
 	}
-	return Reply{Status: status, Location: without(secrets, location), Body: without(secrets, string(text))}
+	return strings.Join(strings.Fields(without(secrets, string(text))), " ")
 }
 
-// describe returns what a result tells of an unexpected reply.
-func describe(secrets *redact.Filter, r *received, judged verdict) Reply {
-	reply := newReply(secrets, r.status, string(r.location), r.body)
-	reply.Why = without(secrets, judged.why)
-	if judged.errorPage == scenarios.LoginPage { // the beginning of a page says nothing more
-		reply.Body = ""
+// describe returns what a result tells of an unexpected reply to the hit with this name, and gives f the whole of it.
+func (f ReplyFunc) describe(secrets *redact.Filter, hit string, r *received, judged verdict) Reply {
+	reply := Reply{Status: r.status, Location: redact.LoginPage(string(r.location)), Why: without(secrets, judged.why)}
+	text := Reply{r.status, without(secrets, string(r.location)), without(secrets, judged.why+judged.quoted)}.String()
+	mayHoldToken := hit == LoginName && judged.why != ""
+	switch body := r.body.beginning(secrets); {
+	case body == "", mayHoldToken, judged.errorPage == scenarios.LoginPage: // the beginning of a page says nothing more
+	case judged.why != "":
+		text += ": " + body
+	default:
+		text += " " + body
 	}
+	f.tell(Quote{hit, reply.String(), text})
 	return reply
+}
+
+// quotation is a text that an error has quoted with %q, such as the beginning of a reply that is not HTTP.
+var quotation = regexp.MustCompile(`"(\\.|[^"\\])*"`)
+
+// describeError is describe for the text of an error.
+func (f ReplyFunc) describeError(secrets *redact.Filter, hit, text string) string {
+	brief := secrets.Foreign(quotation.ReplaceAllLiteralString(text, `"…"`))
+	f.tell(Quote{hit, brief, secrets.Foreign(text)})
+	return brief
 }
 
 // failures keeps the first error of each outcome, and the first error and the first unexpected reply of each kind of hit.
@@ -77,28 +109,31 @@ type failures struct {
 	first   [outcomeCount]string
 	kinds   []kindFailures
 	secrets func() *redact.Filter
+	onReply ReplyFunc
 }
 
 type kindFailures struct {
+	name  string
 	err   string
 	reply *Reply
 	// onReusedRow is true if the hit that got reply had the data row of an earlier hit.
 	onReusedRow bool
-	// errorPages and redirects count in the judged window. redirectedTo is the path that the first redirect led to.
+	// errorPages and redirects count in the judged window. redirectedTo is as in KindResult.
 	errorPages   map[string]int64
 	redirects    int64
 	redirectedTo string
 }
 
-func newFailures(t *traffic) failures {
-	return failures{kinds: make([]kindFailures, len(t.kinds)), secrets: t.secrets}
+func newFailures(t *traffic, onReply ReplyFunc) failures {
+	kinds := lists.Map(t.kinds, func(k hitKind) kindFailures { return kindFailures{name: k.name} })
+	return failures{kinds: kinds, secrets: t.secrets, onReply: onReply}
 }
 
 func (f *failures) note(kind int, o outcomeIndex, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.first[o] == "" || f.kinds[kind].err == "" {
-		text := f.secrets().Foreign(err.Error())
+		text := f.onReply.describeError(f.secrets(), f.kinds[kind].name, err.Error())
 		f.first[o], f.kinds[kind].err = cmp.Or(f.first[o], text), cmp.Or(f.kinds[kind].err, text)
 	}
 }
@@ -117,7 +152,7 @@ func (f *failures) noteReply(hit *hitState, r *received, judged verdict, counts 
 	if f.first[judged.outcome] != "" && kind.reply != nil {
 		return
 	}
-	reply := describe(f.secrets().With(hit.visit.hidden()), r, judged)
+	reply := f.onReply.describe(f.secrets().With(hit.visit.hidden()), kind.name, r, judged)
 	f.first[judged.outcome] = cmp.Or(f.first[judged.outcome], reply.String())
 	if kind.reply == nil {
 		kind.reply = &reply
@@ -131,7 +166,9 @@ func (f *failures) noteRedirect(hit *hitState, to *url.URL) {
 	defer f.mu.Unlock()
 	kind := &f.kinds[hit.kind]
 	if kind.redirects++; kind.redirects == 1 {
-		kind.redirectedTo = without(f.secrets().With(hit.visit.hidden()), cmp.Or(to.EscapedPath(), "/"))
+		path := without(f.secrets().With(hit.visit.hidden()), cmp.Or(to.EscapedPath(), "/"))
+		kind.redirectedTo = redact.LoginPage(path)
+		f.onReply.tell(Quote{kind.name, "a redirect", "a redirect to " + path + ", which was followed"})
 	}
 }
 

@@ -35,15 +35,23 @@ func TestRepliesAreCounted(t *testing.T) {
 			plan.Traffic.Hits = append(plan.Traffic.Hits, scenarios.Hit{Name: path, Weight: 1, Path: path,
 				Headers: []scenarios.Variable{{Name: "Authorization", Value: scenarios.NewSecret("Bearer hunter2"), Marked: true}}})
 		}
+		quoted := quotesOf(&plan)
 		r, err := Run(t.Context(), plan)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for i, want := range []struct {
-			status int
-			reply  string
-		}{{200, ""}, {300, "300 to /login?for=(secret)"}, {401, "401 no access for (secret) " + strings.Repeat("x", 171)}} {
+			status       int
+			reply, quote string
+		}{
+			{200, "", ""},
+			{300, "300 to /login", "300 to /login?for=(secret)"},
+			{401, "401", "401 no access for (secret) " + strings.Repeat("x", 171)},
+		} {
 			k := r.Kinds[i]
+			if got := quoted.of(k.Name); got != want.quote {
+				t.Errorf("%s: the quote is %q, want %q", k.Name, got, want.quote)
+			}
 			if n := sumOf(k.Outcomes) - k.Outcomes[Late]; len(k.Statuses) != 1 || k.Statuses[want.status] != n || n == 0 {
 				t.Errorf("%s: %d requests, replies %v, want all %d", k.Name, n, k.Statuses, want.status)
 			}
@@ -74,7 +82,7 @@ func TestGRPCRepliesAreCounted(t *testing.T) {
 		t.Fatal(err)
 	}
 	k := r.Kinds[0]
-	if len(k.Statuses) != 1 || k.Statuses[int(codes.NotFound)] == 0 || k.Unexpected == nil || k.Unexpected.String() != "5 NOT_FOUND no such service" {
+	if len(k.Statuses) != 1 || k.Statuses[int(codes.NotFound)] == 0 || fmt.Sprint(k.Unexpected) != "5 NOT_FOUND" {
 		t.Errorf("replies %v, the first is %v", k.Statuses, k.Unexpected)
 	}
 }
@@ -86,7 +94,8 @@ func TestCompressedRepliesAreRead(t *testing.T) {
 		fmt.Fprintf(w, "error %d, ", i)
 	}
 	_ = w.Close()
-	if got := newReply(nil, 500, "", replyBody{bytes: packed.Bytes()[:keptBody]}).Body; !strings.HasPrefix(got, "error 0, error 1, ") {
+	body := replyBody{bytes: packed.Bytes()[:keptBody]}
+	if got := body.beginning(nil); !strings.HasPrefix(got, "error 0, error 1, ") {
 		t.Errorf("%q", got)
 	}
 }

@@ -131,7 +131,8 @@ type KindResult struct {
 	Response   Distribution `json:"response"`
 	// ErrorPages counts the replies that failed as scenarios.LoginPage or scenarios.GraphQLErrors.
 	ErrorPages map[string]int64 `json:"error_pages,omitempty"`
-	// Redirected counts the hits whose redirects were followed. RedirectedTo is the path at which the first one ended.
+	// Redirected counts the hits whose redirects were followed. RedirectedTo is set if the first one ended at a
+	// log-in page, as redact.LoginPage returns it.
 	Redirected   int64  `json:"redirected,omitempty"`
 	RedirectedTo string `json:"redirected_to,omitempty"`
 }

@@ -69,6 +69,8 @@ type Plan struct {
 	OnStart func(began time.Time)
 	// OnSecond gets the figures of each second, from one goroutine. nil: not called.
 	OnSecond func(Second)
+	// OnReply gets at least the first unexpected reply to each kind of hit. nil: no body leaves the generator.
+	OnReply ReplyFunc
 }
 
 // Run sends the plan's hits and returns what came of them. If ctx is cancelled, hits in flight get at most a second
@@ -76,9 +78,6 @@ type Plan struct {
 func Run(ctx context.Context, plan Plan) (Result, error) {
 	secrets := redact.New(plan.Traffic.Secrets())
 	r, err := runLoad(ctx, plan, secrets)
-	if plan.Traffic.Learned {
-		r.hideLearned(plan.Traffic.Hits)
-	}
 	return redact.Value(secrets, r), secrets.Error(err)
 }
 
@@ -232,7 +231,8 @@ func defaultPort(scheme string) string {
 
 func newRunState(ctx context.Context, plan Plan, t *traffic) (*runState, error) {
 	run := &runState{plan: plan, timeout: plan.Traffic.Timeout, loops: loopsFor(plan), secure: strings.HasPrefix(plan.Traffic.URL, "https:"),
-		failures: newFailures(t), login: t.login, cookies: newCookieWatch(), cookieRoom: newCookieRoom(plan)}
+		failures: newFailures(t, plan.OnReply), login: t.login,
+		cookies: newCookieWatch(), cookieRoom: newCookieRoom(plan)}
 	run.timeout = cmp.Or(run.timeout, never)
 	run.timedOut = fmt.Errorf("%w within %v", errNoReply, plan.Traffic.Timeout)
 	ctx, cancel := context.WithTimeout(ctx, resolveEvery)

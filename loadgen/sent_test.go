@@ -108,13 +108,14 @@ func TestPackedReplies(t *testing.T) {
 			one := plan
 			one.Traffic.Hits, one.Closed, one.Connections = []scenarios.Hit{hit}, true, 1 // no hit of a closed load is late
 			one.Scenario.Stages = []scenarios.Stage{{From: 10, To: 10, For: 50 * time.Millisecond}}
+			quoted := quotesOf(&one)
 			r, err := Run(t.Context(), one)
 			if err != nil {
 				t.Fatal(err)
 			}
 			got := ""
 			if k := r.Kinds[0]; k.Unexpected != nil {
-				got = k.Unexpected.String()
+				got = quoted.of(k.Name)
 			} else if k.Outcomes[OK] == 0 {
 				got = "no reply"
 			}
@@ -123,12 +124,13 @@ func TestPackedReplies(t *testing.T) {
 			}
 		}
 		plan.Once = true
+		quoted := quotesOf(&plan)
 		r, err := Run(t.Context(), plan)
 		if err != nil || len(r.Answers) != len(plan.Traffic.Hits) {
 			t.Fatal(r.Answers, err)
 		}
 		for _, a := range r.Answers {
-			if a.Expected != (want[a.Hit] == "") || !strings.HasPrefix(a.Got, want[a.Hit]) {
+			if a.Expected != (want[a.Hit] == "") || !strings.HasPrefix(quoted.of(a.Hit), want[a.Hit]) {
 				t.Errorf("once: %s: %s", a.Hit, a)
 			}
 		}

@@ -160,7 +160,11 @@ func writeReplies(b *strings.Builder, r Result) {
 // writeCounts writes what the statuses of a kind do not show.
 func writeCounts(b *strings.Builder, k KindResult) {
 	if k.Redirected > 0 {
-		fmt.Fprintf(b, "  %s redirected, the first to %s\n", formatCount(k.Redirected), printable.Line(k.RedirectedTo))
+		fmt.Fprintf(b, "  %s redirected", formatCount(k.Redirected))
+		if k.RedirectedTo != "" {
+			fmt.Fprintf(b, ", the first to %s", printable.Line(k.RedirectedTo))
+		}
+		b.WriteString("\n")
 	}
 	if text := scenarios.ErrorPageCounts(k.ErrorPages); text != "" {
 		fmt.Fprintf(b, "  %s\n", printable.Line(text))

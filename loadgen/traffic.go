@@ -188,6 +188,8 @@ const (
 type hitKind struct {
 	name   string
 	method string
+	// route is like "GET /orders/{id}". It has no value of a data row or of an earlier reply.
+	route string
 	// host is the value of the Host header (:authority).
 	host string
 	// path includes the base path of the URL. headers leaves out Host.
@@ -259,6 +261,7 @@ func newKind(hit scenarios.Hit, base *url.URL, protocol scenarios.Protocol, n *v
 		return kind, fmt.Errorf("weight %v must be above 0", hit.Weight)
 	}
 	kind.method = cmp.Or(kind.method, "GET")
+	kind.route = scenarios.Hit{Method: kind.method, Path: strings.TrimSuffix(base.EscapedPath(), "/") + hit.Path}.Route()
 	kind.headOnly = kind.method == "HEAD"
 	switch kind.method {
 	case "GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE":

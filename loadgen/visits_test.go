@@ -321,7 +321,8 @@ func TestASavedValueCannotBreakARequestOrBeShown(t *testing.T) {
 		plan := withTraffic(t, planFor(url, 1, time.Second), `
 	hits: [{name: v, steps: [{save: [{name: v, json: `+field+`}]}, {path: /b, headers: {X-Key: "{{.v}}"}}]}]`, nil)
 		plan.Once = true
-		if r := mustRun(t, plan); !strings.Contains(fmt.Sprint(r.Answers), want) {
+		quoted := quotesOf(&plan)
+		if r := mustRun(t, plan); !quoted.say(fmt.Sprint(r.Answers), want) {
 			t.Errorf("%s: %v, want %q", field, r.Answers, want)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
@@ -97,17 +98,28 @@ func lastError(output []string) (last string) {
 
 // outOfMemory finds the line in which a runtime says that its memory does not suffice.
 func outOfMemory(output []string) string {
-	for _, line := range output {
-		for _, says := range []string{
-			"java.lang.OutOfMemoryError", "insufficient memory for the Java Runtime", "Could not reserve enough space",
-			"JavaScript heap out of memory", "MemoryError", "std::bad_alloc", "annot allocate memory", "runtime: out of memory",
-		} {
-			if strings.Contains(line, says) {
-				return strings.TrimSpace(line)
-			}
-		}
+	line, _ := lists.Find(output, func(line string) bool { return outOfMemoryWords(line) != "" })
+	return strings.TrimSpace(line)
+}
+
+// outOfMemoryWords returns the words in text by which a runtime says that it lacks memory, or "" if there are none.
+func outOfMemoryWords(text string) string {
+	words, _ := lists.Find([]string{
+		"java.lang.OutOfMemoryError", "insufficient memory for the Java Runtime", "Could not reserve enough space",
+		"JavaScript heap out of memory", "MemoryError", "std::bad_alloc", "Cannot allocate memory",
+		"cannot allocate memory", "runtime: out of memory",
+	}, func(words string) bool { return strings.Contains(text, words) })
+	return words
+}
+
+// HideInOutput returns what hide makes of a container's output. If that destroys the words by which a runtime says that
+// it lacks memory, HideInOutput returns only those words, because the verdict depends on them.
+func HideInOutput(text string, hide func(string) string) string {
+	hidden := hide(text)
+	if words := outOfMemoryWords(text); !strings.Contains(hidden, words) {
+		return words
 	}
-	return ""
+	return hidden
 }
 
 // sloFailure names how SLOs were missed, and the limit that explains it.

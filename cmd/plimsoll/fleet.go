@@ -74,6 +74,7 @@ func (a *app) runFleet(o *sessionOptions, each *session.Config, run func(event.L
 	each.Reports, each.Version, each.LookupEnv = a.reports(), version(), a.lookupEnv
 	each.Prompt = a.prompt
 	view := a.newView(&o.servers)
+	each.OnReply = view.replies()
 	result, err := run(event.All(o.servers.Listen, view.listen))
 	view.end()
 	o.servers.Close([]byte("The run has ended. The terminal names its report."))

@@ -91,6 +91,7 @@ func (a *app) load(ctx context.Context, o loadOptions, args []string) error {
 		Goal: trial.Goal{SLOs: map[string][]scenarios.SLO{plan.Scenario.Name: slos}}}}); err != nil {
 		return err
 	}
+	plan.OnReply = view.replies()
 	plan.OnSecond = func(s loadgen.Second) {
 		tell.Progress(runner.Progress{Step: trial.Step{Scenario: plan.Scenario.Name}, Phase: runner.Loading, Planned: plan.Scenario.Duration(), Second: new(runner.SecondOf(s))})
 	}

@@ -25,7 +25,13 @@ type ran struct {
 func plimsoll(t *testing.T, env []string, args ...string) ran {
 	t.Helper()
 	var out, errOut bytes.Buffer
-	lookup := func(name string) (string, bool) {
+	code := run(context.Background(), args, streams{In: strings.NewReader(""), Out: &out, Err: &errOut}, lookupIn(env))
+	return ran{code, out.String(), errOut.String()}
+}
+
+// lookupIn returns a function like os.LookupEnv for these variables, which are written as NAME=VALUE.
+func lookupIn(env []string) func(string) (string, bool) {
+	return func(name string) (string, bool) {
 		for _, e := range env {
 			if k, v, _ := strings.Cut(e, "="); k == name {
 				return v, true
@@ -33,8 +39,6 @@ func plimsoll(t *testing.T, env []string, args ...string) ran {
 		}
 		return "", false
 	}
-	code := run(context.Background(), args, streams{In: strings.NewReader(""), Out: &out, Err: &errOut}, lookup)
-	return ran{code, out.String(), errOut.String()}
 }
 
 func TestHelpAndUsage(t *testing.T) {

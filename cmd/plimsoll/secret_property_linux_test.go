@@ -67,8 +67,16 @@ func (g *garden) hits(t *testing.T) (text string, env []string) {
 		g.plant("a marked body", special), url.QueryEscape(g.plant("a field of a form", special))), []string{"TOKEN=Bearer " + g.plant("a variable", special)}
 }
 
-// search fails for each secret that was printed, or is in a file of the folder out.
+// search is find, and also fails if no secret was replaced.
 func (g *garden) search(t *testing.T, got ran) {
+	t.Helper()
+	if !g.find(t, got) {
+		t.Errorf("nothing was hidden, so the test tests nothing: %+v", got)
+	}
+}
+
+// find fails for each secret that was printed, or is in a file of the folder out. It reports whether one was replaced.
+func (g *garden) find(t *testing.T, got ran) (hidden bool) {
 	t.Helper()
 	outputs := map[string]string{"standard output": got.Out, "standard error": got.Err}
 	err := filepath.WalkDir(filepath.Join(g.dir, "out"), func(path string, entry fs.DirEntry, err error) error {
@@ -82,7 +90,6 @@ func (g *garden) search(t *testing.T, got ran) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	hidden := false
 	for name, text := range outputs {
 		hidden = hidden || strings.Contains(text, "(secret)")
 		for sign, where := range g.signs {
@@ -91,9 +98,7 @@ func (g *garden) search(t *testing.T, got ran) {
 			}
 		}
 	}
-	if !hidden {
-		t.Errorf("nothing was hidden, so the test tests nothing: %+v", got)
-	}
+	return hidden
 }
 
 // echo refuses each hit, and quotes the secret in it: decoded, and encoded anew.
@@ -138,7 +143,8 @@ func TestPlantedSecrets(t *testing.T) {
 		"the command line": func(t *testing.T, g *garden) ran {
 			server := httptest.NewServer(echo(url.QueryEscape, 0, 0))
 			defer server.Close()
-			return plimsoll(t, nil, "load", "--rate", "5", "--duration", "1s", "-H", "Authorization: Bearer "+g.plant("-H", "/+"),
+			return withTerminal(t, nil, "load", "--rate", "5", "--duration", "1s",
+				"-H", "Authorization: Bearer "+g.plant("-H", "/+"),
 				server.URL+"/?api_key="+g.plant("the URL", "-_"), "-o", g.dir+"/out/load.json")
 		},
 		"a mistake": func(t *testing.T, g *garden) ran {
@@ -164,7 +170,8 @@ func TestPlantedSecrets(t *testing.T) {
 			server := httptest.NewServer(echo(encodings[i/3], i%3, 150+g.chance.IntN(40)))
 			defer server.Close()
 			hits, env := g.hits(t)
-			return plimsoll(t, env, "load", "-f", g.write(t, "f.yaml", "workload: {kind: external, name: x}\ntraffic:\n  url: "+server.URL+"\n  hits: "+hits+rest), "-o", g.dir+"/out/load.json")
+			text := "workload: {kind: external, name: x}\ntraffic:\n  url: " + server.URL + "\n  hits: " + hits + rest
+			return withTerminal(t, env, "load", "-f", g.write(t, "f.yaml", text), "-o", g.dir+"/out/load.json")
 		}
 	}
 	for seed, name := range slices.Sorted(maps.Keys(cases)) {

@@ -105,6 +105,7 @@ func (a *app) runSession(o *sessionOptions, c *session.Config, run func(event.Li
 	c.Reports, c.Version, c.LookupEnv, c.Stdin = a.reports(), version(), a.lookupEnv, a.In
 	c.Prompt = a.prompt
 	view := a.newView(&o.servers)
+	c.OnReply = view.replies()
 	result, err := run(event.All(o.servers.Listen, view.listen))
 	view.end()
 	if result == nil {

@@ -27,6 +27,9 @@ type terminal struct {
 	beat  time.Time
 }
 
+// eraseLine takes the live line off the screen.
+const eraseLine = "\r\x1b[2K"
+
 // heartbeat is the time between lines during a long trial without a terminal.
 const heartbeat = 30 * time.Second
 
@@ -48,7 +51,7 @@ func (t *terminal) live(now time.Time, line string) {
 	switch {
 	case t.quiet:
 	case t.width > 0:
-		fmt.Fprintf(t.out, "\r\x1b[2K%s", ansi.Truncate(line, t.width-1, "…"))
+		fmt.Fprint(t.out, eraseLine+ansi.Truncate(line, t.width-1, "…"))
 		t.drawn = true
 	case t.beat.IsZero():
 		t.beat = now
@@ -103,7 +106,7 @@ func (t *terminal) wrap(text string) string {
 
 func (t *terminal) erase() {
 	if t.drawn {
-		fmt.Fprint(t.out, "\r\x1b[2K")
+		fmt.Fprint(t.out, eraseLine)
 		t.drawn = false
 	}
 }

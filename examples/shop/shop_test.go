@@ -4,11 +4,13 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"net"
 	"net/http"
 	"os"
 	"os/exec"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -79,7 +81,15 @@ func rehearse(t *testing.T, address, old, changed string) error {
 	if err != nil {
 		return err
 	}
-	return runner.Hits(t.Context(), loadgen.Run, file.Traffic, []string{address}, func(text string) { t.Log(text) })
+	var onTerminal sync.Map
+	load := runner.Quoting(loadgen.Run, func(q loadgen.Quote) { onTerminal.Store(q.Text, true) })
+	err = runner.Hits(t.Context(), load, file.Traffic, []string{address}, func(text string) { t.Log(text) })
+	for text := range onTerminal.Range {
+		if err != nil {
+			err = fmt.Errorf("%w\non a terminal: %s", err, text)
+		}
+	}
+	return err
 }
 
 func TestTheFileIsRight(t *testing.T) {

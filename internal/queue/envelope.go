@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -74,13 +75,25 @@ func celeryTask(q scenarios.Queue, m Message) ([]byte, error) {
 			"delivery_info": object{"exchange": "", "routing_key": q.Name}}})
 }
 
+// exceptionClass finds the first name in a text such as KeyError('id') or #<Net::ReadTimeout: late>.
+var exceptionClass = regexp.MustCompile(`\w+(::\w+)*`)
+
+// describeException returns the class of a worker's exception, and then its whole text in quotes. That text may hold
+// personal data, and the load generator shows what an error quotes only on a terminal.
+func describeException(text string) string {
+	if text == "" {
+		return ""
+	}
+	return fmt.Sprintf("%s %.200q", exceptionClass.FindString(text), text)
+}
+
 // readEvent calls end for each message whose end the event reports. A message whose event can't be read runs into its timeout.
 func readEvent(framework scenarios.Framework, event []byte, end func(id string, err error)) {
 	if framework == scenarios.Sidekiq { // see scenarios.SidekiqHook
 		if id, failure, _ := strings.Cut(string(event), " "); failure == "" {
 			end(id, nil)
 		} else {
-			end(id, fmt.Errorf("%w: %.200s", ErrFailed, failure))
+			end(id, fmt.Errorf("%w: %s", ErrFailed, describeException(failure)))
 		}
 		return
 	}
@@ -99,7 +112,7 @@ func readEvent(framework scenarios.Framework, event []byte, end func(id string, 
 		case "task-succeeded":
 			end(e.UUID, nil)
 		case "task-failed", "task-retried", "task-rejected", "task-revoked":
-			end(e.UUID, fmt.Errorf("%w: %s %.200s", ErrFailed, e.Type, e.Exception))
+			end(e.UUID, fmt.Errorf("%w: %s %s", ErrFailed, e.Type, describeException(e.Exception)))
 		}
 	}
 }

@@ -21,7 +21,7 @@ type Receiver struct {
 	parts  []wire.Part
 }
 
-// Take calls the plan's OnStart and OnSecond. done is true after the last message.
+// Take calls the plan's OnStart, OnSecond and OnReply. done is true after the last message.
 func (r *Receiver) Take(m wire.Message) (done bool, err error) {
 	switch {
 	case m.Failed != nil:
@@ -35,6 +35,8 @@ func (r *Receiver) Take(m wire.Message) (done bool, err error) {
 		}
 	case m.Second != nil && r.Plan.OnSecond != nil:
 		r.Plan.OnSecond(*m.Second)
+	case m.Quote != nil && r.Plan.OnReply != nil:
+		r.Plan.OnReply(*m.Quote)
 	case m.Part != nil:
 		r.parts = append(r.parts, *m.Part)
 	case m.End != nil:

@@ -59,7 +59,7 @@ func (s *session) run(ctx context.Context, tested *subject.Subject, c command) (
 		s.FindPrometheus(ctx, tested.File.Workload)
 	}
 	plan := c.plan()
-	o := opener.Opener{Config: s.Config, Tell: s.Tell, Confirm: s.confirm, Again: s.opened}
+	o := opener.Opener{Config: s.Config, Tell: s.Tell, Secrets: s.Secrets, Confirm: s.confirm, Again: s.opened}
 	bed, err := o.Open(ctx, *tested, plan)
 	if errors.Is(err, cluster.ErrDryRun) {
 		s.Tell.Notice(err.Error())

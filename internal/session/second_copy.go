@@ -49,7 +49,8 @@ func (c *secondCopy) open(ctx context.Context) (baseline.Version, error) {
 	plan.BesideBranch = false
 	plan.BesideDeployed = false
 	plan.First = &r.bed.Agreement
-	o := opener.Opener{Config: before.Config, Tell: r.Tell, Confirm: r.confirm}
+	o := opener.Opener{Config: before.Config, Tell: r.Tell, Secrets: r.Secrets, Confirm: r.confirm}
+	o.OnReply = nil // its replies would be taken for those of the tested version
 	if before.Subject.InCluster() {
 		o.Again = true
 		o.Tell = onlyAsDetails(r.Tell)

@@ -107,6 +107,9 @@ func (a Agent) send(ctx context.Context, out messages, number int, text []byte) 
 	// The number of the next row shows the reader that one is missing.
 	plan.OnStart = func(began time.Time) { _ = out.write(wire.Message{Began: &began}) }
 	plan.OnSecond = func(s loadgen.Second) { _ = out.write(wire.Message{Second: &s}) }
+	if plan.OnReply != nil { // otherwise no body gets into the log of a load Pod
+		plan.OnReply = func(q loadgen.Quote) { _ = out.write(wire.Message{Quote: &q}) }
+	}
 	if plan.Of > 1 {
 		if len(plan.Traffic.Command) == 0 {
 			plan.OnStart = nil // begin writes it, earlier

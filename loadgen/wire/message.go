@@ -28,6 +28,7 @@ type Message struct {
 	Began  *time.Time      `json:"began,omitempty"`
 	Ending *time.Time      `json:"ending,omitempty"` // the load was told to end early
 	Second *loadgen.Second `json:"second,omitempty"`
+	Quote  *loadgen.Quote  `json:"quote,omitempty"` // only if the plan has OnReply
 	Part   *Part           `json:"part,omitempty"`
 	End    *End            `json:"end,omitempty"`
 	Failed *Failed         `json:"failed,omitempty"`
@@ -82,7 +83,10 @@ func DecodeMessage(b []byte) (Message, error) {
 		return Message{}, fmt.Errorf("decode a message of the load generator: %w", err)
 	}
 	set := 0
-	for _, is := range []bool{m.Hello != nil, m.Ready != nil, m.Began != nil, m.Ending != nil, m.Second != nil, m.Part != nil, m.End != nil, m.Failed != nil, m.Tick != nil} {
+	for _, is := range []bool{
+		m.Hello != nil, m.Ready != nil, m.Began != nil, m.Ending != nil, m.Second != nil, m.Quote != nil,
+		m.Part != nil, m.End != nil, m.Failed != nil, m.Tick != nil,
+	} {
 		if is {
 			set++
 		}

@@ -38,6 +38,7 @@ type plan struct {
 	Streams     int                `json:"streams"`
 	Once        bool               `json:"once"`
 	Volley      bool               `json:"volley,omitempty"`
+	Quotes      bool               `json:"quotes,omitempty"`
 	Part        int                `json:"part"`
 	Of          int                `json:"of"`
 	Run         loadgen.RunID      `json:"run"`
@@ -87,7 +88,7 @@ func EncodePlan(p loadgen.Plan, version string) ([]byte, error) {
 		Format: planFormat, Plimsoll: version, Traffic: p.Traffic, Scenario: p.Scenario, Addresses: p.Addresses,
 		TightestSLO: p.TightestSLO, Closed: p.Closed, Connections: p.Connections, Streams: p.Streams, Once: p.Once, Volley: p.Volley, Grace: p.Grace, Finish: p.Finish,
 		Uncounted: p.Uncounted, Env: revealed(p.Traffic.Env), Part: p.Part, Of: p.Of, Run: p.Run,
-		OwnHosts: p.OwnHosts, Stagger: p.Stagger,
+		OwnHosts: p.OwnHosts, Stagger: p.Stagger, Quotes: p.OnReply != nil,
 	}
 	if q := p.Traffic.Queue; q != nil {
 		out.Queue, out.Password = p.Queue, q.Password.Reveal()
@@ -120,6 +121,7 @@ func EncodePlan(p loadgen.Plan, version string) ([]byte, error) {
 }
 
 // DecodePlan reads what EncodePlan wrote, and writes its files into dir. Another version is an error.
+// If the plan had an OnReply, it gets one that does nothing, for the caller to replace.
 func DecodePlan(b []byte, version, dir string) (loadgen.Plan, error) {
 	in, err := readPlan(b)
 	if err != nil {
@@ -134,6 +136,9 @@ func DecodePlan(b []byte, version, dir string) (loadgen.Plan, error) {
 		Closed: in.Closed, Connections: in.Connections, Streams: in.Streams, Once: in.Once, Volley: in.Volley, Grace: in.Grace, Finish: in.Finish,
 		Uncounted: in.Uncounted, Part: in.Part, Of: in.Of, Run: in.Run, OwnHosts: in.OwnHosts,
 		Stagger: in.Stagger,
+	}
+	if in.Quotes {
+		p.OnReply = func(loadgen.Quote) {}
 	}
 	p.Traffic.Env = hidden(in.Env)
 	if q := p.Traffic.Queue; q != nil {

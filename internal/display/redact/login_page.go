@@ -2,13 +2,26 @@ package redact
 
 import "regexp"
 
-var toLoginPage = regexp.MustCompile(`(?i)^3\d\d to \S*(log[-_]?[io]n|sign[-_]?in|o?auth(2|orize)?|\bsso)\b`)
+const loginWords = `(log[-_]?[io]n|sign[-_]?in|o?auth(2|orize)?|\bsso)\b`
 
-// LoginPageIn stands for the address in a reply such as "302 to /users/sign_in?next=/anna", and names no user.
-// It is empty for any other reply.
-func LoginPageIn(reply string) string {
-	if toLoginPage.MatchString(reply) {
+var (
+	loginPage = regexp.MustCompile(`(?i)` + loginWords)
+	// plainLoginPage finds a path that has nothing but the name of a log-in page.
+	plainLoginPage = regexp.MustCompile(`(?i)^(/` + loginWords + `/?)($|[?;#])`)
+	toLoginPage    = regexp.MustCompile(`(?i)^3\d\d to \S*` + loginWords)
+)
+
+// LoginPage returns what may be saved of the address of a redirect: "/login" of "/login?next=/anna", and
+// "(log-in page)" of "/anna/sign_in". It returns "" if the address is no log-in page, because it may name a user.
+func LoginPage(address string) string {
+	if m := plainLoginPage.FindStringSubmatch(address); m != nil {
+		return m[1]
+	}
+	if loginPage.MatchString(address) {
 		return "(log-in page)"
 	}
 	return ""
 }
+
+// LeadsToLoginPage reports whether a reply such as "302 to /login" is a redirect to a log-in page.
+func LeadsToLoginPage(reply string) bool { return toLoginPage.MatchString(reply) }

@@ -27,6 +27,7 @@ type Filter struct {
 	forms []string
 	// also has further secrets; may be nil.
 	also *Filter
+	pods ofPods
 }
 
 // New returns a filter for these secrets.
@@ -54,7 +55,7 @@ func (f *Filter) With(secrets []string) *Filter {
 	}
 	forms = slices.DeleteFunc(forms, func(form string) bool { return len(form) < leastInForeign })
 	slices.Sort(forms)
-	return &Filter{slices.Compact(forms), f}
+	return &Filter{forms: slices.Compact(forms), also: f}
 }
 
 // inBase64 returns the characters that only the secret decides, for each of the three places at which it may begin in a longer text.
@@ -73,19 +74,21 @@ func inBase64(secret string) (all []string) {
 // Text is for Plimsoll's own sentences, which may quote others.
 func (f *Filter) Text(text string) string { return f.hide(text, leastInOwn, false) }
 
-// Foreign is for what a service or another program wrote. It also hides short secrets, and one that the end of text or of a quote cuts off.
+// Foreign is for what a service or another program wrote. It also hides short secrets, the values of AddForeign, and a
+// secret that the end of text or of a quote cuts off.
 func (f *Filter) Foreign(text string) string { return f.hide(text, leastInForeign, true) }
 
 func (f *Filter) hide(text string, least int, cut bool) string {
 	spans := named(text)
 	if f != nil && len(text) >= least {
+		chain := f.chain(cut)
 		for _, v := range viewsOf(text) {
 			whole := v.text
 			if cut {
 				whole = halfEscape.ReplaceAllLiteralString(whole, "")
 			}
 			for at := range len(v.text) {
-				for known := f; known != nil; known = known.also {
+				for _, known := range chain {
 					if n := known.longestAt(v.text[at:]); n >= least {
 						spans = append(spans, span{v.origin(at), v.origin(at + n)})
 					}

@@ -20,6 +20,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/display/redact"
 	evidence "github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session/event"
@@ -29,6 +30,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/nodes"
+	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -50,6 +52,9 @@ type Request struct {
 	// Confirm returns nil if the user agrees to what the last notice said.
 	Confirm func(context.Context) error
 	Tell    event.Listener
+	// Secrets is the run's filter, which gets the Secrets of the Pods. OnReply is for the plan of each load.
+	Secrets *redact.Filter
+	OnReply loadgen.ReplyFunc
 	// inner: the workload gets its load from others of an application.
 	inner bool
 }

@@ -89,7 +89,7 @@ func (b *planLines) hosts(plan kube.Plan) {
 		lines = append(lines, "as in the deployed version: "+strings.Join(unchanged, ", "))
 	}
 	if unread := plan.Hosts.Unread; len(unread) > 0 {
-		lines = append(lines, "any that are in "+strings.Join(unread, ", ")+", which Plimsoll has not read")
+		lines = append(lines, "any that are in "+strings.Join(unread, ", ")+", which Plimsoll has not searched")
 	}
 	if isNews {
 		b.lines("hosts", lines)

@@ -54,7 +54,7 @@ func TestPlanListsTheHosts(t *testing.T) {
            NEW, not used by the deployed version: search (ES of container app)
              the namespace has no Service search
            as in the deployed version: cache
-           any that are in Secret web, which Plimsoll has not read
+           any that are in Secret web, which Plimsoll has not searched
 `
 	if got := text.short.String(); got != want {
 		t.Errorf("the plan says:\n%s", got)

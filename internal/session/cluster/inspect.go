@@ -104,7 +104,7 @@ func (i inspection) makesPods() bool {
 
 func (i inspection) options(file scenarios.File) kube.Options {
 	options := kube.Options{Paused: slices.Contains(i.Allow, allowGitOps), Patience: i.restoreTimeout(), Notice: i.Tell.Notice,
-		FromInside: i.route.FromPods || i.client.Inside(), Next: i.Next}
+		FromInside: i.route.FromPods || i.client.Inside(), Next: i.Next, Secrets: i.Secrets}
 	if i.Load.In(i.namespace) == i.namespace {
 		options.OtherPods = agent.AtMost(i.Load.Size(file))
 	}

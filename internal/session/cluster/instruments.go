@@ -30,6 +30,8 @@ type instruments struct {
 	// podsLiveFor is how long the Pods that load, read and guard may live.
 	podsLiveFor time.Duration
 	notice      func(string)
+	// send is the Run of load, and also tells a terminal the unexpected replies.
+	send runner.LoadFunc
 }
 
 // openInstruments starts no Pod yet.
@@ -46,7 +48,8 @@ func (i inspection) openInstruments() (instruments, error) {
 	if !i.inner {
 		tools.notice("load: " + where)
 	}
-	send := runner.LoadFunc(generator.Run)
+	tools.send = runner.Quoting(generator.Run, i.OnReply)
+	send := tools.send
 	if tools.replies = new(testbed.Replies); i.Trials.Compared && !i.Live {
 		send = askingCopy(tools.replies, send)
 	}
@@ -79,7 +82,7 @@ func (tools instruments) rehearse(ctx context.Context, traffic scenarios.Traffic
 	if err != nil {
 		return err
 	}
-	send := heard(tools.load.Run, &tools.replies.Live)
+	send := heard(tools.send, &tools.replies.Live)
 	x := runner.Rehearsal{Traffic: traffic, Instances: pods, Load: send, FallBack: tools.counters.FallBack,
 		Say: func(text string) { tools.notice("✓ " + text) }}
 	if tools.counters.Traits().ReadsLivePods {

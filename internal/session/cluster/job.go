@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/printable"
-	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
@@ -77,7 +76,7 @@ func (expiringJob) Begin(context.Context) error { return nil }
 
 func (j *job) inspect(ctx context.Context, c connection, file scenarios.File) (err error) {
 	if j.copy, err = copies.OpenJob(ctx, c.client, file,
-		kube.Options{Patience: c.restoreTimeout(), Notice: c.Tell.Notice}); err != nil {
+		kube.Options{Patience: c.restoreTimeout(), Notice: c.Tell.Notice, Secrets: c.Secrets}); err != nil {
 		return err
 	}
 	w, bed := j.copy, j.bed
@@ -190,12 +189,6 @@ func (j *job) RunOnce(ctx context.Context, settings trial.Settings, longest time
 	run, err := runner.Alarmed(func(ctx context.Context, settings trial.Settings) (workload.JobRun, error) {
 		return j.counters.RunOnce(ctx, settings, longest)
 	}, j.alarms.always...)(ctx, settings)
-	secrets := redact.New(j.copy.File().Secrets())
-	for _, exit := range run.Exits {
-		for i, line := range exit.Output {
-			exit.Output[i] = secrets.Foreign(line)
-		}
-	}
 	return run, j.copy.Explained(err)
 }
 

@@ -20,7 +20,7 @@ func MissingLogin(t scenarios.Traffic, kinds []trial.KindLoad) trial.Lack {
 		if failsMostlyWith(k, isDenial) {
 			return trial.LacksLogin
 		}
-		if failsMostlyWith(k, isRedirect) && redact.LoginPageIn(k.Unexpected) != "" {
+		if failsMostlyWith(k, isRedirect) && redact.LeadsToLoginPage(k.Unexpected) {
 			return trial.LacksSession
 		}
 	}

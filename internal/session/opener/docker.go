@@ -86,8 +86,9 @@ func (o Opener) openDocker(ctx context.Context, file scenarios.File, p Plan) (_ 
 		return nil, errors.Join(fault.BadInput(err), b.Close())
 	}
 	t := &dockerTrials{project: project}
+	load := runner.Rehearsed(runner.Quoting(project.Load, o.onReply()))
 	t.Runner = runner.Runner{Workload: project, File: b.File, Goal: b.Goal, Watch: t.watch, SendsRare: p.Search,
-		Load: t.afterQuiet(runner.Rehearsed(project.Load)), QueryExtreme: p.QueryExtreme, Progress: o.Tell.Progress}
+		Load: t.afterQuiet(load), QueryExtreme: p.QueryExtreme, Progress: o.Tell.Progress}
 	b.Sender = &t.Runner
 	b.Runner = t
 	b.Runner = patientOnNodes(b, o.Tell.Status)

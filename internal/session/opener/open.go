@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
@@ -16,6 +17,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
+	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/tuner"
@@ -48,6 +50,8 @@ func SearchPlan(pods int) Plan {
 type Opener struct {
 	subject.Config
 	Tell event.Listener
+	// Secrets is the run's filter.
+	Secrets *redact.Filter
 	// Confirm returns nil if the user agrees to what the last notice said.
 	Confirm func(context.Context) error
 	// Again is true if the user has agreed to the same plan for the version that was deployed before.
@@ -94,13 +98,24 @@ func (o Opener) Request(p Plan) cluster.Request {
 	p.Compared = p.Recommends() && !o.Uncompared
 	r := cluster.Request{
 		Config: o.Cluster, Version: o.Version, Trials: p.Trials, Unattended: o.Yes, Again: o.Again,
-		Confirm: o.Confirm, Tell: o.Tell,
+		Confirm: o.Confirm, Tell: o.Tell, Secrets: o.Secrets, OnReply: o.onReply(),
 	}
 	r.OnlyCopy = r.OnlyCopy || len(o.Headers) > 0 // the user has given the token for the test
 	if !o.Discovery.Found {                       // the trials rely only on a Prometheus that the user has named
 		r.Prometheus = o.Prometheus
 	}
 	return r
+}
+
+// onReply returns the function that shows unexpected replies without the run's secrets, or nil if none may be shown.
+func (o Opener) onReply() loadgen.ReplyFunc {
+	if o.OnReply == nil {
+		return nil
+	}
+	return func(q loadgen.Quote) {
+		q.Text = o.Secrets.Foreign(q.Text)
+		o.OnReply(q)
+	}
 }
 
 // queryExtreme returns the function that answers the SLOs on PromQL queries, or nil if the file has none.

@@ -49,7 +49,8 @@ const closeTime = time.Minute
 func (o Opener) LoadedFromHere(file scenarios.File, goal trial.Goal, w workload.Workload,
 	read func(observer.Target) (observer.Sample, error), p Plan) *testbed.Testbed {
 	watch := func(targets func() []observer.Target) runner.Watching { return observer.Start(targets(), read) }
-	sender := &runner.Runner{Workload: w, File: file, Goal: goal, Watch: watch, Load: runner.Rehearsed(loadgen.Run),
+	load := runner.Rehearsed(runner.Quoting(loadgen.Run, o.onReply()))
+	sender := &runner.Runner{Workload: w, File: file, Goal: goal, Watch: watch, Load: load,
 		QueryExtreme: p.QueryExtreme, Progress: o.Tell.Progress, SendsRare: p.Search}
 	return &testbed.Testbed{
 		File: file, Goal: goal, Runner: sender, Sender: sender, Clock: testbed.Stopwatch(), Machine: runlog.ThisMachine,

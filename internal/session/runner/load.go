@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"context"
 	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/lists"
@@ -9,6 +10,14 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
+
+// Quoting returns a LoadFunc that runs load with this function for unexpected replies, which may be nil.
+func Quoting(load LoadFunc, onReply loadgen.ReplyFunc) LoadFunc {
+	return func(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
+		plan.OnReply = onReply
+		return load(ctx, plan)
+	}
+}
 
 // recordedQuantiles also has those that an SLO names.
 func recordedQuantiles(slos []scenarios.SLO) []float64 {

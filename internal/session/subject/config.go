@@ -14,6 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/sizing/choices"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/counters"
+	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -86,6 +87,8 @@ type Config struct {
 	Yes bool
 	// Prompt returns the user's answer to a question, or ErrNobodyToAsk. It may be nil.
 	Prompt func(ctx context.Context, question string) (string, error)
+	// OnReply shows the bodies of unexpected replies, which no event and no result has. It is nil without a terminal.
+	OnReply loadgen.ReplyFunc
 }
 
 // NamesWorkload reports whether the user has named the workload, and not only its file.

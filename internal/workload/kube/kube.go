@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -13,6 +12,7 @@ import (
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
@@ -36,6 +36,8 @@ type Options struct {
 	Patience time.Duration
 	// Next is tested in place of the deployed version, unless it is nil.
 	Next *deployed.NextVersion
+	// Secrets is the run's filter, which gets the Secrets of the Pods. If it is nil, the workload has its own.
+	Secrets *redact.Filter
 }
 
 // Kube implements workload.Workload for Kubernetes. It runs trials on a Subject, which is either the user's workload or
@@ -74,6 +76,7 @@ var _ workload.Workload = (*Kube)(nil)
 
 // New returns a Kube for the target, without calling the cluster. The Kube has no subject yet.
 func New(client *kubernetes.Client, target deployed.Target, options Options) *Kube {
+	options.Secrets = cmp.Or(options.Secrets, redact.New(nil))
 	return &Kube{held: heldOf(client, target, options), Reader: *deployed.NewReader(client, target)}
 }
 
@@ -214,12 +217,10 @@ func (k *Kube) Exits() []workload.Exit {
 		}
 		x := workload.Exit{
 			Container: e.Container, Replica: replica, At: e.At, Reason: e.Reason, BeforeReady: e.BeforeReady,
+			Output: k.Quote(e.Text),
 		}
 		if e.Code != nil {
 			x.Code = *e.Code
-		}
-		if e.Text != "" {
-			x.Output = strings.Split(strings.TrimSpace(e.Text), "\n")
 		}
 		all = append(all, x)
 	}

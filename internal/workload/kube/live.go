@@ -36,6 +36,7 @@ func OpenLive(ctx context.Context, client *kubernetes.Client, file scenarios.Fil
 	for _, why := range kubernetes.Untunable(o.Unstructured) {
 		err = errors.Join(err, fmt.Errorf("%s: %s", k.target, why))
 	}
+	k.ReadSecrets(ctx, k.Template().Spec)
 	live := &Live{k}
 	k.subject = live
 	return live, fault.BadInput(err)

@@ -11,6 +11,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -105,6 +106,8 @@ func (k *Copy) chooseSettings(ctx context.Context) error {
 	if err := k.planThrowaways(ctx, sources); err != nil {
 		return err
 	}
+	pods := lists.Map(k.throwaways, func(t *throwaway) core.PodSpec { return t.Pod().Spec })
+	k.ReadSecrets(ctx, append(pods, k.Pod().Spec)...)
 	return k.bringSources(ctx)
 }
 

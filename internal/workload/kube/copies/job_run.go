@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	batch "k8s.io/api/batch/v1"
@@ -112,7 +111,7 @@ func (k *JobCopy) awaitEnd(ctx context.Context, longest time.Duration) (run work
 			run.Start = time.Now()
 			started = true
 		}
-		run.Exits = failuresOf(pods[0])
+		run.Exits = k.failuresOf(pods[0])
 		run.Doubts = k.ReadBack(pods)
 		ended := k.Ended()
 		works := func(c scenarios.Container) bool { _, done := ended[c.Name]; return !done && !c.Sidecar }
@@ -186,7 +185,7 @@ func isInitializing(p *core.Pod) bool {
 
 // failuresOf returns the containers of the Pod that were OOM-killed or ended with an error. The exit code of a native
 // sidecar counts only if the sidecar was restarted, because the kubelet itself ends sidecars after the work.
-func failuresOf(p *core.Pod) (all []workload.Exit) {
+func (k *JobCopy) failuresOf(p *core.Pod) (all []workload.Exit) {
 	for _, s := range kubernetes.ContainerStatuses(p) {
 		end := cmp.Or(s.LastTerminationState.Terminated, s.State.Terminated)
 		c, _ := deployed.FindContainer(p.Spec, s.Name)
@@ -195,7 +194,7 @@ func failuresOf(p *core.Pod) (all []workload.Exit) {
 		case end.Reason == string(workload.OOMKilled):
 			all = append(all, workload.Exit{Container: s.Name, Reason: workload.OOMKilled, Code: int(end.ExitCode)})
 		case end.ExitCode != 0 && (!kubernetes.IsSidecar(c) || s.RestartCount > 0):
-			lines := strings.Split(strings.TrimSpace(end.Message), "\n")
+			lines := k.Quote(end.Message)
 			all = append(all, workload.Exit{Container: s.Name, Reason: workload.ExitedError, Code: int(end.ExitCode),
 				Output: lines[max(len(lines)-20, 0):]})
 		}

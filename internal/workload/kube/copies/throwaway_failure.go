@@ -11,7 +11,6 @@ import (
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/display/printable"
-	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
@@ -31,11 +30,6 @@ func (k *Copy) failure(ctx context.Context, t *throwaway, pod *core.Pod, what st
 	} else {
 		lines = append(lines, k.causeIn(ctx, pod)...)
 	}
-	secrets := t.settings.SecretValues()
-	for _, other := range k.throwaways {
-		secrets = append(secrets, other.settings.SecretValues()...)
-	}
-	lines = strings.Split(redact.New(secrets).Foreign(strings.Join(lines, "\n")), "\n")
 	for i, line := range lines {
 		lines[i] = printable.Line(strings.ReplaceAll(strings.TrimSuffix(line, "\r"), "\t", "    "))
 	}
@@ -51,7 +45,7 @@ func (k *Copy) causeIn(ctx context.Context, pod *core.Pod) []string {
 	for _, s := range statuses {
 		if ended := cmp.Or(s.State.Terminated, s.LastTerminationState.Terminated); ended != nil && ended.ExitCode != 0 {
 			text := fmt.Sprintf("container %s ended with exit code %d (%s)", s.Name, ended.ExitCode,
-				kubernetes.Reason(ended.Reason, ended.Message))
+				kubernetes.Reason(ended.Reason, strings.Join(k.Quote(ended.Message), " ")))
 			return append([]string{text}, k.logOf(ctx, pod, s.Name, s.State.Terminated == nil)...)
 		}
 	}
@@ -76,7 +70,7 @@ func (k *Copy) logOf(ctx context.Context, pod *core.Pod, container string, previ
 	case text == "":
 		return []string{"Its log is empty."}
 	default:
-		return []string{"Its log ends with:", text}
+		return append([]string{"Its log ends with:"}, k.Quote(text)...)
 	}
 }
 
@@ -87,5 +81,5 @@ func (k *Copy) lastWarning(ctx context.Context, name string) []string {
 	if err != nil || len(events.Items) == 0 {
 		return nil
 	}
-	return []string{events.Items[len(events.Items)-1].Message}
+	return k.Quote(events.Items[len(events.Items)-1].Message) // a failed probe quotes the container
 }

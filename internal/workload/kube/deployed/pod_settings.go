@@ -91,6 +91,26 @@ func (p PodSettings) HasUnreadVariables(container string) bool {
 	return len(p.container(container).unreadEnv) > 0
 }
 
+// SecretValues returns the values that the Pod takes from Secrets, so that they can be kept out of a printed log.
+// unread names a source of secrets whose values are not known, and is empty if there is none.
+func (p PodSettings) SecretValues() (values []string, unread string) {
+	for _, c := range p.containers {
+		for _, s := range slices.Concat(c.settings, c.files) {
+			if s.secret || (s.variable && passwordName.MatchString(nameInWords(s.name))) {
+				values = append(values, s.value)
+			}
+		}
+		source, _ := lists.Find(c.unread, func(source string) bool { return strings.HasPrefix(source, SecretKind) })
+		unread = cmp.Or(unread, source)
+	}
+	for _, v := range p.Volumes {
+		if v.CSI != nil && strings.Contains(v.CSI.Driver, "secret") {
+			unread = cmp.Or(unread, "the secrets of volume "+v.Name)
+		}
+	}
+	return values, unread
+}
+
 // longRunning returns the settings of the containers that run as long as the Pod does.
 func (p PodSettings) longRunning() []containerSettings {
 	return lists.Map(kubernetes.LongRunning(p.PodSpec), func(c core.Container) containerSettings {

@@ -71,15 +71,3 @@ func (r *Reader) readByThrowaways() (read map[secretKey]bool, passwords []string
 
 // isFilledIn reports whether a value is neither empty nor a placeholder.
 func isFilledIn(value string) bool { return value != "" && !placeholder.MatchString(value) }
-
-// SecretValues returns the values that the Pod takes from Secrets, so that they can be kept out of a printed log.
-func (p PodSettings) SecretValues() (values []string) {
-	for _, c := range p.containers {
-		for _, s := range slices.Concat(c.settings, c.files) {
-			if s.secret || (s.variable && passwordName.MatchString(nameInWords(s.name))) {
-				values = append(values, s.value)
-			}
-		}
-	}
-	return values
-}
