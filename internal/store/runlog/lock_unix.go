@@ -18,6 +18,9 @@ func lock(f *os.File) error {
 	return err
 }
 
+// unlock gives the lock up at once. Closing does not, while a child that is being started still shares the file.
+func unlock(f *os.File) { _ = unix.Flock(int(f.Fd()), unix.LOCK_UN) } // if this fails, closing gives the lock up
+
 // syncDir makes a new name in dir durable.
 func syncDir(dir string) error {
 	d, err := os.Open(dir)

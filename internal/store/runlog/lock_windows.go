@@ -21,5 +21,8 @@ func lock(f *os.File) error {
 	return err
 }
 
+// unlock does nothing, because no child shares the file, so closing gives the lock up at once.
+func unlock(*os.File) {}
+
 // syncDir does nothing: Windows can't sync a folder, and NTFS keeps its names in a journal.
 func syncDir(string) error { return nil }

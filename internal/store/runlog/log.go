@@ -160,7 +160,10 @@ func (l *Log) rollBack() error {
 }
 
 // Close releases the lock. Everything appended is on the disk already.
-func (l *Log) Close() error { return l.file.Close() }
+func (l *Log) Close() error {
+	unlock(l.file)
+	return l.file.Close()
+}
 
 // openLocked opens path and takes its lock without waiting.
 func openLocked(path string, flag int) (*Log, error) {
