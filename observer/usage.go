@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -103,7 +104,10 @@ func StartUp(series Series, ready time.Time) (cpu, throttled *float64) {
 func Second(series Series, t time.Time) trial.ContainerSecond {
 	i := nearest(series.Samples, t)
 	if series.Every > 0 { // a sample counts only in its own second
-		i = slices.IndexFunc(series.Samples, func(s Sample) bool { return s.At.After(t.Add(-interval)) && !s.At.After(t) })
+		i = sort.Search(len(series.Samples), func(i int) bool { return series.Samples[i].At.After(t.Add(-interval)) })
+		if i == len(series.Samples) || series.Samples[i].At.After(t) {
+			return trial.ContainerSecond{}
+		}
 	}
 	if i < 1 || series.Samples[i].At.Sub(t).Abs() > interval || series.Samples[i].Instance != series.Samples[i-1].Instance {
 		return trial.ContainerSecond{}
@@ -112,7 +116,7 @@ func Second(series Series, t time.Time) trial.ContainerSecond {
 	cpu, _ := increase(pair, cpuTime, "CPU time")
 	periods, _ := increase(pair, periods, "periods")
 	throttled, _ := increase(pair, throttledPeriods, "throttled periods")
-	kills, _ := increase(series.Samples[:i+1], killCount, "OOM kills")
+	kills, _ := increase(endsOfInstances(series.Samples[:i+1]), killCount, "OOM kills")
 	return trial.ContainerSecond{
 		CPU:       ratio(cpu, pair[1].At.Sub(pair[0].At)),
 		Throttled: share(throttled, periods),
@@ -376,6 +380,16 @@ func instances(samples []Sample) [][]Sample {
 		}
 	}
 	return all
+}
+
+// endsOfInstances returns the first and the last sample of each instance, which show by how much a counter rose. It
+// does not read the samples between them, because a soak asks once for each of its seconds.
+func endsOfInstances(samples []Sample) (ends []Sample) {
+	for len(samples) > 0 {
+		n := sort.Search(len(samples), func(i int) bool { return samples[i].Instance != samples[0].Instance })
+		ends, samples = append(ends, samples[0], samples[n-1]), samples[n:]
+	}
+	return ends
 }
 
 // nearest takes the earlier of two that are as near; -1 without samples. A soak asks for each of thousands of seconds.

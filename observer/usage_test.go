@@ -155,6 +155,27 @@ func TestUseOfNothing(t *testing.T) {
 	}
 }
 
+func TestSecondCountsTheKillsOfEarlierInstances(t *testing.T) {
+	series := steady(9)
+	for i, kills := range []int64{2, 2, 3, 0, 0, 1, 0, 0, 0} {
+		series.Samples[i].Instance, series.Samples[i].OOMKills = i/3, &kills
+	}
+	for at, want := range map[float64]int64{1: 0, 2: 1, 4: 1, 5: 2, 8: 2} {
+		if got := Second(series, after(at)).OOMKills; got == nil || *got != want {
+			t.Errorf("second %g: the kills are %v, want %d", at, got, want)
+		}
+	}
+}
+
+func BenchmarkSecondsOfADay(b *testing.B) {
+	series := steady(24 * 60 * 60)
+	for b.Loop() {
+		for _, s := range series.Samples {
+			Second(series, s.At)
+		}
+	}
+}
+
 func TestSecond(t *testing.T) {
 	series := steady(5)
 	got := Second(series, after(3.2))
