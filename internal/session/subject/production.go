@@ -13,12 +13,10 @@ import (
 // Production returns the source from which a command with this config reads production. The source is a copy, so it
 // does not know of a Prometheus that a Reader finds later.
 func (c Config) Production() evidence.Source {
-	// Most pipelines don't look for a Prometheus, because their verdict must not change when somebody installs one.
-	wantsPrometheus := !c.Yes || c.Learn || c.asksForPeak()
 	source := evidence.Source{
 		Cluster:       c.Cluster,
 		Metrics:       production.Metrics{Prometheus: c.Prometheus, RateQuery: c.RateQuery, Histogram: c.Histogram},
-		MayDiscover:   c.FindsPrometheus && wantsPrometheus,
+		MayDiscover:   c.FindsPrometheus,
 		Discovery:     c.Discovery,
 		Histories:     c.Histories,
 		Untouched:     c.Untouched,
