@@ -13,23 +13,22 @@ import (
 // preStopSeconds is how long an old Pod should go on serving while the proxies learn that it ends.
 const preStopSeconds = 10
 
-// checkRollout warns if the rollout of the new values will lose requests. The warning has the lines that prevent that,
-// one to a line of text. They change how the workload runs, so only its owners add them.
+// checkRollout warns if the rollout of the new values will stop all Pods, or lose requests. A warning has the lines
+// that prevent that, one to a line of text. They change how the workload runs, so only its owners add them.
 func (f *Fit) checkRollout(r Result, w autoscaling.Workload, now trial.Settings) {
-	if !r.replacesPods(now) || !r.getsRequests(w) {
+	isOff := w.Replicas != nil && *w.Replicas == 0
+	if isOff || r.Target.Ends() || !r.replacesPods(now) {
+		return
+	}
+	h := w.Handover
+	if h.StopsAll {
+		f.Warn("the rollout stops all Pods before a new one is Ready, so choose a quiet time. "+
+			"If two Pods can run at once, this prevents that in later rollouts:\n- in spec: %s", rollingUpdateOf(w))
+	}
+	if !r.getsRequests(w) {
 		return
 	}
 	var causes, lines []string
-	h := w.Handover
-	switch {
-	case h.StopsAll && w.Kind == "StatefulSet":
-		causes = append(causes, "its only Pod stops before the new one starts")
-		lines = append(lines, "- in spec, if the service can run twice: replicas: 2")
-	case h.StopsAll:
-		causes = append(causes, "all old Pods may stop before a new one is Ready")
-		lines = append(lines, "- in spec, if two Pods can run at once:",
-			"strategy: {type: RollingUpdate, rollingUpdate: {maxUnavailable: 0, maxSurge: 1}}")
-	}
 	if !slices.ContainsFunc(h.Servers, func(s autoscaling.Server) bool { return s.HasProbe }) {
 		causes = append(causes, "new Pods get requests before they listen")
 		port := cmp.Or(h.Servers[0].Port, r.Report.File.Workload.Port)
@@ -44,6 +43,20 @@ func (f *Fit) checkRollout(r Result, w autoscaling.Workload, now trial.Settings)
 		f.Warn("the rollout may lose requests, so choose a quiet time: %s. "+
 			"These lines prevent that in later rollouts:\n%s", strings.Join(causes, "; "), strings.Join(lines, "\n"))
 	}
+}
+
+// rollingUpdateOf returns the fields with which a workload keeps a Ready Pod during a rollout.
+func rollingUpdateOf(w autoscaling.Workload) string {
+	const oneByOne = "updateStrategy: {type: RollingUpdate, rollingUpdate: {maxUnavailable: 1}}"
+	switch w.Kind {
+	case "StatefulSet":
+		return "replicas: 2 or more, and " + oneByOne
+	case "DaemonSet":
+		return oneByOne
+	case "Rollout":
+		return "strategy: {canary: {maxUnavailable: 0, maxSurge: 1}}"
+	}
+	return "strategy: {type: RollingUpdate, rollingUpdate: {maxUnavailable: 0, maxSurge: 1}}"
 }
 
 // preStopLines returns the hooks that the servers of a workload lack, and the grace period that the hooks need.
@@ -76,10 +89,9 @@ func (r Result) replacesPods(now trial.Settings) bool {
 	})
 }
 
-// getsRequests reports whether Pods of the workload run and serve: a test has sent them requests, or they have a port.
+// getsRequests reports whether Pods of the workload serve: a test has sent them requests, or they have a port.
 func (r Result) getsRequests(w autoscaling.Workload) bool {
-	isOff := w.Replicas != nil && *w.Replicas == 0
-	if isOff || r.Target.Ends() || r.Report.File.Traffic.Queue != nil || len(w.Handover.Servers) == 0 {
+	if r.Report.File.Traffic.Queue != nil || len(w.Handover.Servers) == 0 {
 		return false
 	}
 	return w.Handover.Servers[0].Port > 0 || (r.Untested() == nil && r.Report.File.Workload.Port > 0)

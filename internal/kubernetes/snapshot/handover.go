@@ -37,24 +37,31 @@ func server(c corev1.Container) autoscaling.Server {
 
 // stopsAll reports whether a rollout may leave the workload without a Ready Pod.
 func stopsAll(w unstructured.Unstructured, replicas int) bool {
-	if w.GetKind() == "StatefulSet" {
-		return replicas == 1
+	field := func(path ...string) any {
+		value, _, _ := unstructured.NestedFieldNoCopy(w.Object, append([]string{"spec"}, path...)...)
+		return value
 	}
-	if strategy, _, _ := unstructured.NestedString(w.Object, "spec", "strategy", "type"); strategy == "Recreate" {
+	switch kind := w.GetKind(); {
+	case field("strategy", "type") == "Recreate", field("updateStrategy", "type") == "Recreate":
 		return true
+	case kind == "StatefulSet":
+		return podsOf(field("updateStrategy", "rollingUpdate", "maxUnavailable"), "1", replicas, true) >= replicas
+	case kind == "DaemonSet": // its number of Pods is not known
+		return field("updateStrategy", "rollingUpdate", "maxUnavailable") == "100%"
+	case kind == "Rollout":
+		return podsOf(field("strategy", "canary", "maxUnavailable"), "25%", replicas, false) >= replicas
 	}
 	// Kubernetes rounds maxUnavailable down, and takes 1 if maxSurge is 0 too.
-	unavailable := podsOfStrategy(w, "maxUnavailable", replicas, false)
-	if podsOfStrategy(w, "maxSurge", replicas, true) == 0 {
+	unavailable := podsOf(field("strategy", "rollingUpdate", "maxUnavailable"), "25%", replicas, false)
+	if podsOf(field("strategy", "rollingUpdate", "maxSurge"), "25%", replicas, true) == 0 {
 		unavailable = max(unavailable, 1)
 	}
 	return w.GetKind() == "Deployment" && unavailable >= replicas
 }
 
-// podsOfStrategy returns a field of a Deployment's rolling update as a number of Pods. The default is 25%.
-func podsOfStrategy(w unstructured.Unstructured, field string, replicas int, roundUp bool) int {
-	value := intstr.FromString("25%")
-	given, _, _ := unstructured.NestedFieldNoCopy(w.Object, "spec", "strategy", "rollingUpdate", field)
+// podsOf returns a field of a rolling update as a number of Pods. given is nil if the field has its default.
+func podsOf(given any, byDefault string, replicas int, roundUp bool) int {
+	value := intstr.Parse(byDefault)
 	if given != nil {
 		value = intstr.Parse(fmt.Sprint(given))
 	}
