@@ -93,6 +93,7 @@ Exit codes: 0 changed, or nothing to change · 1 the new Pods failed, and it was
 			"age (result older than 30 days), resources (changed since the test), autoscalers (conflict with an autoscaler), "+
 			"heap (may outgrow the memory limit), untested (values without a load test). "+
 			"With --to: derived (the chart computes other fields from the resources), "+
+			"containers (a container that no trial ran at these values shares them, such as a migration), "+
 			"readers (a tool such as Jsonnet may read the edited file), generated (a build writes the edited file), "+
 			"ignored (Git ignores the edited file), "+
 			"declined (reverted before, or in a closed pull request), below-test (less than a load test has confirmed), "+

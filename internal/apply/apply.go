@@ -27,18 +27,20 @@ const (
 	AllowUntested    = "untested"
 	AllowBelowTest   = "below-test"
 	// These are only for a checkout.
-	AllowDerived   = "derived"
-	AllowReaders   = "readers"
-	AllowGenerated = "generated"
-	AllowIgnored   = "ignored"
-	AllowDeclined  = "declined"
-	AllowEarly     = "early"
+	AllowDerived    = "derived"
+	AllowContainers = "containers"
+	AllowReaders    = "readers"
+	AllowGenerated  = "generated"
+	AllowIgnored    = "ignored"
+	AllowDeclined   = "declined"
+	AllowEarly      = "early"
 )
 
 // CheckAllowed refuses a word that is none of these.
 func CheckAllowed(words []string) error {
 	known := []string{AllowCluster, AllowImage, AllowAge, AllowResources, AllowAutoscalers, AllowHeap, AllowUntested,
-		AllowDerived, AllowReaders, AllowGenerated, AllowIgnored, AllowDeclined, AllowBelowTest, AllowEarly}
+		AllowDerived, AllowContainers, AllowReaders, AllowGenerated, AllowIgnored, AllowDeclined, AllowBelowTest,
+		AllowEarly}
 	for _, word := range words {
 		if word != "" && !slices.Contains(known, word) {
 			return fault.BadInput(fmt.Errorf("--allow: %q given; allowed: %s", word, strings.Join(known, ", ")))

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/apply"
@@ -49,8 +48,8 @@ func (r result) fit(e sources.Edit) apply.Fit {
 	for _, field := range e.Derived {
 		fit.Refuse(apply.AllowDerived, "the chart also changes %s", field)
 	}
-	if len(e.Shared) > 0 {
-		fit.Warn("an init container shares the values; check that they are enough for it: %s", strings.Join(e.Shared, ", "))
+	for _, field := range e.Shared {
+		fit.Refuse(apply.AllowContainers, "a container shares the values, and no trial ran it with them: %s", field)
 	}
 	return fit
 }

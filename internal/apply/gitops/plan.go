@@ -105,6 +105,8 @@ func (c Config) refusalOf(r result, e sources.Edit, fit apply.Fit) error {
 	}
 	why = fmt.Errorf("%s: %w", e.Place, why)
 	switch {
+	case len(e.Shared) > 0:
+		return fault.WithRemedy(why, fault.Allow("give that container values of its own in the chart, or", words))
 	case len(e.Unfollowed)+len(e.Derived) > 0:
 		return fault.WithRemedy(why, fault.Allow("if that does no harm,", words))
 	case r.Untested() == nil:

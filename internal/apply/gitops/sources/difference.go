@@ -40,24 +40,39 @@ func (d difference) withValues() string {
 	return fmt.Sprintf("%s: %.80s → %.80s", d, cmp.Or(from, "none"), cmp.Or(to, "none"))
 }
 
+// resizesContainer reports whether the field is among the resources of a container.
+func (d difference) resizesContainer() bool {
+	at := slices.Index(d.path, any("resources"))
+	return at >= 2 && (d.path[at-2] == "containers" || d.path[at-2] == "initContainers")
+}
+
+// pairedBy returns the ID by which an object is found in another rendering. Jobs and Pods are paired by their order,
+// because a chart often gives a hook a new name in each rendering.
+func pairedBy(o render.Object) render.ID {
+	if o.Kind == "Job" || o.Kind == "Pod" {
+		o.Name = ""
+	}
+	return o.ID
+}
+
 // differing compares two renderings. Null is like a missing key.
 func differing(a, b []render.Object) (all []difference) {
 	rest := map[render.ID][]render.Object{}
 	for _, o := range b {
-		rest[o.ID] = append(rest[o.ID], o)
+		rest[pairedBy(o)] = append(rest[pairedBy(o)], o)
 	}
 	for _, o := range a {
-		if len(rest[o.ID]) == 0 {
+		if len(rest[pairedBy(o)]) == 0 {
 			all = append(all, difference{of: o})
 			continue
 		}
-		compare(o.Value, rest[o.ID][0].Value, nil, func(p yamledit.Path, from, to any) {
+		compare(o.Value, rest[pairedBy(o)][0].Value, nil, func(p yamledit.Path, from, to any) {
 			all = append(all, difference{o, slices.Clone(p), from, to})
 		})
-		rest[o.ID] = rest[o.ID][1:]
+		rest[pairedBy(o)] = rest[pairedBy(o)][1:]
 	}
 	for _, o := range b {
-		if len(rest[o.ID]) > 0 {
+		if len(rest[pairedBy(o)]) > 0 {
 			all = append(all, difference{of: o})
 		}
 	}

@@ -23,15 +23,11 @@ func TestAChartThatDropsItsPresetKeepsItsLimits(t *testing.T) {
 	chart.NeedHelm(t)
 	const preset = "        resources: {{ if .Values.resources }}{{ toJson .Values.resources }}{{ else }}" +
 		"{requests: {cpu: 500m, memory: 1Gi}, limits: {cpu: 750m, memory: 1Gi}}{{ end }}\n"
-	for others, refused := range map[string]bool{
-		"      initContainers:\n      - name: prepare\n": false,
-		"      - name: proxy\n":                          true,
-	} {
+	for _, others := range []string{"      initContainers:\n      - name: prepare\n", "      - name: proxy\n"} {
 		e, err := Plan(t.Context(), memory(), chartWith(t, web+preset+others+"        image: web:1\n"+preset))
-		derived := strings.Join(e.Derived, "\n")
-		if err != nil || !strings.Contains(e.Diff(), "750m") || strings.Contains(derived, "none") ||
-			(derived != "") != refused {
-			t.Errorf("with %q: %v\n%s\nderived: %s", others, err, e.Diff(), derived)
+		shared := strings.Join(e.Shared, "\n")
+		if err != nil || !strings.Contains(e.Diff(), "750m") || shared == "" || strings.Contains(shared, "none") {
+			t.Errorf("with %q: %v\n%s\nshared: %s", others, err, e.Diff(), shared)
 		}
 	}
 }

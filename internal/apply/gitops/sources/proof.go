@@ -59,8 +59,8 @@ func (s *search) prove(edit *Edit, e render.Edits) error {
 			return err
 		}
 		for _, d := range derived {
-			if s.inInitContainer(d) {
-				edit.Shared = append(edit.Shared, fmt.Sprintf("%v %s %s", d.path[4], d.path[6:], cmp.Or(render.Text(d.to), "none")))
+			if d.resizesContainer() {
+				edit.Shared = append(edit.Shared, d.withValues())
 			} else {
 				edit.Derived = append(edit.Derived, d.withValues())
 			}
@@ -219,11 +219,4 @@ func (s *search) onlyDerived(r *render.Root, found []difference, changes []chang
 		return fmt.Errorf("the edit does not reach these fields, because something else sets them; change them there:%s", render.Lines(missed))
 	}
 	return nil
-}
-
-// inInitContainer is true of the resources of a container that ends before the workload starts.
-func (s *search) inInitContainer(d difference) bool {
-	p, n := d.path, len(render.PodPath(d.of.Value))
-	return d.of.ID == s.workload.ID && len(p) > n+2 && p[n] == "initContainers" && p[n+2] == "resources" &&
-		render.Get(p[:n+2].Get(d.of.Value), "restartPolicy") == nil
 }

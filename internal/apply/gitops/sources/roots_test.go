@@ -164,6 +164,11 @@ func TestReleases(t *testing.T) {
 	const head, all = "apiVersion: v2\nname: top\nversion: 1.0.0\n", "chart/templates/all.yaml"
 	const size = "        resources: {{ toJson .Values.server.size }}\n"
 	small := with(aChart, all, strings.Replace(web, "name: web", "name: {{ .Release.Name }}", 1)+size)
+	job := func(name string) string {
+		return "---\napiVersion: batch/v1\nkind: Job\nmetadata:\n  name: " + name +
+			"\n  annotations: {helm.sh/hook: pre-upgrade}\nspec:\n  template:\n    spec:\n      containers:\n" +
+			"      - name: migrate\n" + size
+	}
 	maker := with(small, "top/Chart.yaml", head, "top/templates/a.yaml",
 		"{{ range .Values.apps }}\n"+argo("{{ .name }}", "shop", "path: chart\nhelm: {valuesObject: {{ toJson .own }} }")+"{{ end }}")
 	examples := []example{
@@ -171,10 +176,16 @@ func TestReleases(t *testing.T) {
 		{name: "values named for the namespace", files: with(small, "chart/values-shop.yaml", "target: 1\n"), edited: "chart/values-shop.yaml"},
 		{name: "the defaults come last", edited: "chart/values.yaml", files: with(small, "chart/values.yaml", values, "chart/a.yaml", values,
 			"a.yaml", argo("web", "shop", "path: chart\nhelm: {valueFiles: [a.yaml, values.yaml]}"))},
-		{name: "an init container", edited: "chart/values.yaml",
+		{name: "an init container", refusal: "shared:…initContainers[init]…96Mi",
 			files: with(small, all, small[all]+"      initContainers:\n      - name: init\n"+size)},
+		{name: "a Job", refusal: "shared:…Job…containers[migrate]…96Mi", files: with(small, all, small[all]+job("migrate"))},
+		{name: "a Job with a random name", refusal: "shared:…Job…containers[migrate]…96Mi",
+			files: with(small, all, small[all]+job("migrate-{{ randAlpha 9 | lower }}"))},
+		{name: "a CronJob", refusal: "shared:…CronJob…containers[report]…96Mi", files: with(small, all, small[all]+
+			"---\n{apiVersion: batch/v1, kind: CronJob, metadata: {name: report}, spec: {jobTemplate: {spec: "+
+			"{template: {spec: {containers: [{name: report, resources: {{ toJson .Values.server.size }} }]}}}}}}")},
 
-		{name: "a sidecar", refusal: "derived:…containers[proxy]…96Mi", files: with(small, all, small[all]+"      - name: proxy\n"+size)},
+		{name: "a sidecar", refusal: "shared:…containers[proxy]…96Mi", files: with(small, all, small[all]+"      - name: proxy\n"+size)},
 		{name: "another workload", refusal: "too…Deployment shop/mail",
 			files: with(small, all, small[all]+"---\n"+strings.TrimSuffix(mail, limited)+size)},
 		{name: "a chart makes Applications", refusal: "Application shop/mail…chart/values.yaml",

@@ -42,7 +42,8 @@ type Edit struct {
 	Roots int
 	// Unfollowed are the readers of an edited file for which the effect is not known.
 	Unfollowed []error
-	// Shared are the resources of init containers that change too; Derived are the other fields that the chart changes.
+	// Shared are the requests and limits that change beside the wanted ones, such as those of a migration. Derived are
+	// the other fields that the chart changes.
 	Shared, Derived []string
 	// Rendered are the objects of the place before the edit, the workload first.
 	Rendered []any

@@ -123,6 +123,8 @@ func (x example) run(t *testing.T) {
 	switch {
 	case len(e.Unfollowed) > 0:
 		err = fmt.Errorf("readers: %v", e.Unfollowed)
+	case len(e.Shared) > 0:
+		err = fmt.Errorf("shared: %v", e.Shared)
 	case len(e.Derived) > 0:
 		err = fmt.Errorf("derived: %v", e.Derived)
 	case err == nil && x.image != "" && e.Containers[0].Image != x.image:

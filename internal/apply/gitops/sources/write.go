@@ -102,9 +102,9 @@ func (s *search) firstProven(e render.Edits, changes []change, ways []way) (seco
 		switch {
 		case err == nil && len(derived) == 0, s.ctx.Err() != nil, errors.Is(err, render.ErrEncrypted):
 			return next, cmp.Or(s.ctx.Err(), err)
-		case err == nil && (second == nil || s.countRefused(derived) < fewest):
+		case err == nil && (second == nil || len(derived) < fewest):
 			second = next
-			fewest = s.countRefused(derived)
+			fewest = len(derived)
 		}
 		failure = cmp.Or(failure, err)
 	}
@@ -112,12 +112,6 @@ func (s *search) firstProven(e render.Edits, changes []change, ways []way) (seco
 		return second, nil
 	}
 	return nil, cmp.Or(failure, errNoKey)
-}
-
-// countRefused returns how many of the derived fields the user would have to allow. The resources of an init container
-// only get a warning.
-func (s *search) countRefused(derived []difference) int {
-	return len(slices.DeleteFunc(slices.Clone(derived), s.inInitContainer))
 }
 
 // set returns e with one more edit.
