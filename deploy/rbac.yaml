@@ -47,6 +47,7 @@ rules:
 - {apiGroups: [""], resources: [pods], verbs: [get, list]}
 - {apiGroups: [""], resources: [limitranges, resourcequotas], verbs: [get, list]}
 - {apiGroups: [""], resources: [namespaces], verbs: [get]} # the annotations of its owners
+- {apiGroups: [""], resources: [configmaps], verbs: [get]} # the sizes of heaps and caches; may be left out
 - {apiGroups: [autoscaling], resources: [horizontalpodautoscalers], verbs: [get, list]}
 - {apiGroups: [autoscaling.k8s.io], resources: [verticalpodautoscalers], verbs: [get, list]}
 - {apiGroups: [keda.sh], resources: [scaledobjects], verbs: [get, list]}

@@ -294,10 +294,19 @@ var runtimeVariables = map[string]*regexp.Regexp{
 	"JAVA_TOOL_OPTIONS": javaSize,
 	"JDK_JAVA_OPTIONS":  javaSize,
 	"_JAVA_OPTIONS":     javaSize,
+	"JAVA_OPTS":         javaSize,
+	"CATALINA_OPTS":     javaSize,
 	"NODE_OPTIONS":      regexp.MustCompile(`^--max[-_]old[-_]space[-_]size=[0-9]+$`),
 }
 
-var javaSize = regexp.MustCompile(`^(-Xm[sx][0-9]+[kKmMgGtT]?|-XX:MaxHeapSize=[0-9]+[kKmMgGtT]?|-XX:(Max|Min)RAMPercentage=[0-9.]+|-XX:ActiveProcessorCount=[0-9]+)$`)
+// javaVariable matches the names under which the JVM and the start scripts of Java programs take options.
+var javaVariable = regexp.MustCompile(`(JAVA|JVM|CATALINA|HEAP)\w*(OPTS|OPTIONS|ARGS|FLAGS)|JAVA_MEM$`)
+
+// HasJavaOptions reports whether the environment variable of this name may hold the options of a JVM.
+func HasJavaOptions(name string) bool { return javaVariable.MatchString(name) }
+
+var javaSize = regexp.MustCompile(`^((-Xm[sx]|-XX:(Max|Initial)HeapSize=)[0-9]+[kKmMgGtT]?|` +
+	`-XX:(Max|Min)RAMPercentage=[0-9.]+|-XX:ActiveProcessorCount=[0-9]+)$`)
 
 // runtimeSizes include inherited variables, but no secrets.
 func (r *reader) runtimeSizes(c *Container) map[string]string {
@@ -319,7 +328,9 @@ func (r *reader) runtimeSizes(c *Container) map[string]string {
 // RuntimeSize returns the words of an environment variable that set the size of a language runtime; empty: none.
 func RuntimeSize(name, value string) string {
 	shape, known := runtimeVariables[name]
-	if !known {
+	if HasJavaOptions(name) {
+		shape = javaSize
+	} else if !known {
 		return ""
 	}
 	words := slices.DeleteFunc(strings.Fields(value), func(word string) bool { return !shape.MatchString(word) })

@@ -1,6 +1,7 @@
 package autoscaling
 
 import (
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -23,6 +24,9 @@ func SizeWords(command []string) (kept []string) {
 				kept = append(kept, part)
 			}
 		}
+	}
+	if len(kept) > 0 && kept[0] == "java" && path.Base(words[0]) != "java" {
+		return slices.Insert(kept, 0, "sh") // a start script reads JAVA_OPTS, and java itself does not
 	}
 	return kept
 }

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -102,11 +103,15 @@ func badQuantity(value any, path string) (string, string) {
 }
 
 // RuntimeSizes are the sizes that the variables of a container set for its language runtime, without other options.
+// Options of a heap that come from valueFrom are runtimes.Unread.
 func RuntimeSizes(c corev1.Container) map[string]string {
 	sizes := map[string]string{}
 	for _, v := range c.Env {
 		if size := scenarios.RuntimeSize(v.Name, v.Value); size != "" {
 			sizes[v.Name] = size
+		}
+		if v.ValueFrom != nil && (scenarios.HasJavaOptions(v.Name) || v.Name == "NODE_OPTIONS") {
+			sizes[v.Name] = runtimes.Unread
 		}
 	}
 	// GOGC=off is a problem only without GOMEMLIMIT, and one from elsewhere can't be read.

@@ -31,11 +31,10 @@ func ContainerPath(workload any, name string) yamledit.Path {
 	return nil
 }
 
-// ContainerOf returns a container with the resources of the workload before, and the variables and arguments after.
+// ContainerOf returns a container of a workload with its image and its resources.
 // An amount that another tool fills in is taken for the wanted one.
-func ContainerOf(before, after any, want trial.ContainerSettings) autoscaling.Container {
-	path := ContainerPath(before, want.Container)
-	was := path.Get(before)
+func ContainerOf(workload any, want trial.ContainerSettings) autoscaling.Container {
+	was := ContainerPath(workload, want.Container).Get(workload)
 	read := func(keys string, scale resource.Scale, wanted int64) int64 {
 		q, err := resource.ParseQuantity(cmp.Or(Word(was, "resources."+keys), "0"))
 		if err != nil {
@@ -43,14 +42,12 @@ func ContainerOf(before, after any, want trial.ContainerSettings) autoscaling.Co
 		}
 		return q.ScaledValue(scale)
 	}
-	c := autoscaling.Container{Name: want.Container, Image: Word(was, "image"), Resources: scenarios.Resources{
+	return autoscaling.Container{Name: want.Container, Image: Word(was, "image"), Resources: scenarios.Resources{
 		CPURequest:    scenarios.MilliCPU(read("requests.cpu", resource.Milli, int64(want.CPURequest))),
 		CPULimit:      scenarios.MilliCPU(read("limits.cpu", resource.Milli, int64(want.CPULimit))),
 		MemoryRequest: scenarios.Bytes(read("requests.memory", 0, int64(want.MemoryRequest))),
 		MemoryLimit:   scenarios.Bytes(read("limits.memory", 0, int64(want.MemoryLimit))),
 	}}
-	c.Env, c.Command = RuntimeOf(path.Get(after))
-	return c
 }
 
 // Texts returns the Text of each value.

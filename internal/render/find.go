@@ -276,7 +276,7 @@ func (s *Search) tied(o Object) bool {
 func (s *Search) asTested(o Object) bool {
 	return len(s.want.Before) > 0 && !slices.ContainsFunc(s.want.Settings, func(c trial.ContainerSettings) bool {
 		was, _ := s.want.Before.Of(c.Container)
-		is := ContainerOf(o.Value, o.Value, c)
+		is := ContainerOf(o.Value, c)
 		return is.Image != s.want.Images[c.Container] || is.Resources != was.Resources
 	})
 }

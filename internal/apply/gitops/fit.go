@@ -3,8 +3,11 @@ package gitops
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
+
+	core "k8s.io/api/core/v1"
 
 	"github.com/plimsoll/plimsoll/internal/apply"
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
@@ -12,6 +15,8 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/manifest"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/render"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/internal/yamledit"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -23,6 +28,7 @@ func (r result) fit(e sources.Edit) apply.Fit {
 		s = autoscaling.Snapshot{Offline: true, Workload: autoscaling.Workload{Ref: autoscaling.Ref{Kind: r.want.Kind, Name: r.want.Name}}}
 	}
 	for _, c := range e.Containers {
+		c.Env, c.Command = sizesAfter(e, c.Name)
 		at := slices.IndexFunc(s.Workload.Containers, func(other autoscaling.Container) bool { return other.Name == c.Name })
 		if at < 0 {
 			s.Workload.Containers = append(s.Workload.Containers, c)
@@ -52,6 +58,17 @@ func (r result) fit(e sources.Edit) apply.Fit {
 		fit.Refuse(apply.AllowContainers, "a container shares the values, and no trial ran it with them: %s", field)
 	}
 	return fit
+}
+
+// sizesAfter returns the variables and the words that size the runtime of a container after the edit.
+func sizesAfter(e sources.Edit, container string) (env map[string]string, command []string) {
+	fields := maps.Clone(render.MapOf(render.ContainerPath(e.Edited, container).Get(e.Edited)))
+	delete(fields, "resources") // another tool may fill in an amount, which would end the decoding
+	var c core.Container
+	text, _ := json.Marshal(fields) // it was read from YAML
+	_ = json.Unmarshal(text, &c)    // a field of a wrong type is left out
+	sizes := snapshot.Container(deployed.ConfigMaps(e.ConfigMap).Inline(c), autoscaling.App)
+	return sizes.Env, sizes.Command
 }
 
 // settingsBefore are those that the checkout has without the edit.

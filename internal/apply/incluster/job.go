@@ -46,7 +46,7 @@ func (a *applying) writeJob(ctx context.Context) error {
 		a.Say(fmt.Sprintf("%s already has these requests and limits", t))
 		return nil
 	}
-	s, err := snapshot.OfJob(a.client, o.Unstructured)
+	s, err := snapshot.OfJob(ctx, a.client, o.Unstructured)
 	if err != nil {
 		return err
 	}

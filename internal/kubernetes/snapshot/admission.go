@@ -20,6 +20,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -125,7 +126,7 @@ func (b builder) pod(o unstructured.Unstructured) error {
 	if ended(p) {
 		return nil
 	}
-	out := autoscaling.Pod{Name: p.Name, Containers: containers(p.Spec)}
+	out := autoscaling.Pod{Name: p.Name, Containers: containers(p.Spec, deployed.NoConfigMaps)}
 	for key := range p.Annotations {
 		out.ByVPA = out.ByVPA || key == "vpaUpdates" || key == "vpaInPlaceUpdated"
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // Around is what may act on the workloads of a namespace or a cluster. It is read once for all of them.
@@ -38,7 +39,8 @@ func ReadAround(ctx context.Context, c *kubernetes.Client, namespace string) Aro
 }
 
 // Of is the snapshot of the workload w, of whose Pods it has only pod. That may be nil.
-func (a Around) Of(w unstructured.Unstructured, pod *corev1.Pod) (autoscaling.Snapshot, error) {
+func (a Around) Of(w unstructured.Unstructured, pod *corev1.Pod, read deployed.ConfigMaps,
+) (autoscaling.Snapshot, error) {
 	objects := a.index.around(w)
 	if pod != nil {
 		fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(pod)
@@ -48,7 +50,7 @@ func (a Around) Of(w unstructured.Unstructured, pod *corev1.Pod) (autoscaling.Sn
 		fields["apiVersion"], fields["kind"] = "v1", "Pod" // the items of a list have none
 		objects = append(objects, unstructured.Unstructured{Object: fields})
 	}
-	s, err := build(w, objects)
+	s, err := build(w, objects, read)
 	s.Unread = a.Unread
 	setOrigin(&s, a.client, w)
 	return s, err

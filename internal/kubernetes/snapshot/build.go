@@ -12,6 +12,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // FromObjects makes one snapshot for each workload among objects, in their order. The error names the object that can't be
@@ -23,7 +24,7 @@ func FromObjects(objects []unstructured.Unstructured) ([]autoscaling.Snapshot, e
 		if !kubernetes.IsWorkload(o) {
 			continue
 		}
-		s, err := build(o, x.around(o))
+		s, err := build(o, x.around(o), x.configMapsOf(o))
 		if err != nil {
 			return nil, err
 		}
@@ -53,11 +54,12 @@ type builder struct {
 }
 
 // build converts what concerns the workload w among objects.
-func build(w unstructured.Unstructured, objects []unstructured.Unstructured) (autoscaling.Snapshot, error) {
+func build(w unstructured.Unstructured, objects []unstructured.Unstructured, read deployed.ConfigMaps,
+) (autoscaling.Snapshot, error) {
 	var s autoscaling.Snapshot
 	t, err := kubernetes.PodTemplate(w)
 	if err == nil {
-		s.Workload, err = workload(w, t)
+		s.Workload, err = workload(w, t, read)
 	}
 	if err != nil {
 		return s, in(w, err)
@@ -79,7 +81,7 @@ func build(w unstructured.Unstructured, objects []unstructured.Unstructured) (au
 // readable says why o can't be converted.
 func readable(o unstructured.Unstructured) error {
 	if kubernetes.IsWorkload(o) {
-		_, err := build(o, nil)
+		_, err := build(o, nil, deployed.NoConfigMaps)
 		return err
 	}
 	if err := (builder{workload: o, to: &autoscaling.Snapshot{}, everything: true}).add(o); err != nil {

@@ -92,8 +92,8 @@ func TestIndexLosesNothing(t *testing.T) {
 	}
 	x, found := newIndex(objects), 0
 	for i := 0; i < len(objects); i += 6 {
-		want, err := build(objects[i], objects)
-		got, err2 := build(objects[i], x.around(objects[i]))
+		want, err := build(objects[i], objects, x.configMapsOf(objects[i]))
+		got, err2 := build(objects[i], x.around(objects[i]), x.configMapsOf(objects[i]))
 		if diff := cmp.Diff(want, got); err != nil || err2 != nil || diff != "" {
 			t.Fatalf("%v, %v\n%s", err, err2, diff)
 		}

@@ -7,7 +7,9 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
 // index finds the few objects that may concern a workload, so that the time for thousands of manifests does not grow with their
@@ -44,6 +46,7 @@ const (
 	budgetFor // one label that a workload must have
 	podLabelled
 	everyPod
+	configMapNamed
 )
 
 func newIndex(objects []unstructured.Unstructured) index {
@@ -62,6 +65,8 @@ func newIndex(objects []unstructured.Unstructured) index {
 			x.file(i, x.rarest(o, workloadLabelled, budgetFor, everyWorkload))
 		case kind == "v1/Pod":
 			x.file(i, append(labelled(podLabelled, o.GetLabels()), topic{of: everyPod}))
+		case kind == "v1/ConfigMap":
+			x.file(i, []topic{{configMapNamed, o.GetName()}})
 		case converter(o) != nil:
 			x.file(i, []topic{{of: everyWorkload}})
 		}
@@ -119,6 +124,17 @@ func (x index) around(w unstructured.Unstructured) []unstructured.Unstructured {
 	}
 	slices.Sort(positions)
 	return lists.Map(slices.Compact(positions), func(i int) unstructured.Unstructured { return x.objects[i] })
+}
+
+// configMapsOf returns the ConfigMaps that may be in the namespace of the workload w.
+func (x index) configMapsOf(w unstructured.Unstructured) deployed.ConfigMaps {
+	return func(name string) (map[string]string, bool) {
+		found := x.beside(w, topic{configMapNamed, name})
+		if all := slices.Concat(found[0], found[1]); len(all) > 0 {
+			return deployed.DataOf(objects.Of(x.objects[all[0]].Object)), true
+		}
+		return nil, false
+	}
 }
 
 func (x index) hasTarget(autoscaler unstructured.Unstructured) bool {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -72,7 +73,7 @@ func ReadAsDeployed(ctx context.Context, c *kubernetes.Client, w unstructured.Un
 			return live.GetKind() == o.GetKind() && live.GetName() == o.GetName()
 		}), o)
 	}
-	s, err := build(w, objects)
+	s, err := build(w, objects, deployed.ConfigMapsIn(ctx, c, namespace, &deployed.NextVersion{Others: brought}))
 	if err != nil {
 		return s, err
 	}
@@ -108,8 +109,8 @@ func list(ctx context.Context, c *kubernetes.Client, resource schema.GroupVersio
 }
 
 // OfJob has only the workload and its origin: the rules on autoscalers are for services.
-func OfJob(c *kubernetes.Client, job unstructured.Unstructured) (autoscaling.Snapshot, error) {
-	s, err := build(job, nil)
+func OfJob(ctx context.Context, c *kubernetes.Client, job unstructured.Unstructured) (autoscaling.Snapshot, error) {
+	s, err := build(job, nil, deployed.ConfigMapsIn(ctx, c, job.GetNamespace(), nil))
 	setOrigin(&s, c, job)
 	return s, err
 }

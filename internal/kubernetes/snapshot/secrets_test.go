@@ -20,7 +20,7 @@ func TestContainersKeepTheirSizesAndNoSecret(t *testing.T) {
 		if err := yaml.UnmarshalStrict([]byte(text), &c); err != nil {
 			t.Fatal(err)
 		}
-		kept := container(c, autoscaling.App)
+		kept := Container(c, autoscaling.App)
 		stored, _ := json.Marshal(kept)
 		expect.NoSecret(t, t.TempDir(), string(stored), secrets...)
 		if at := slices.Index(kept.Command, "gunicorn"); at < 0 || kept.Command[at+2] != "9" || !slices.Contains(kept.Command, "-Xmx64m") {

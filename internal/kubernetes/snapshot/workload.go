@@ -13,13 +13,16 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-func workload(w unstructured.Unstructured, t corev1.PodTemplateSpec) (autoscaling.Workload, error) {
+func workload(w unstructured.Unstructured, t corev1.PodTemplateSpec, read deployed.ConfigMaps,
+) (autoscaling.Workload, error) {
 	out := autoscaling.Workload{
 		Ref: ref(w), Untunable: kubernetes.Untunable(w), Uncopied: kubernetes.Uncopied(t), ReplicasFrom: replicasFrom(w), PriorityClass: t.Spec.PriorityClassName,
-		Containers: containers(t.Spec), Overhead: amounts(t.Spec.Overhead), SidecarsExpected: expected(t), Refused: kubernetes.PodsRefused(w),
+		Containers: containers(t.Spec, read), Overhead: amounts(t.Spec.Overhead), SidecarsExpected: expected(t),
+		Refused: kubernetes.PodsRefused(w),
 	}
 	out.Fargate = kubernetes.OnFargate(t.ObjectMeta, t.Spec)
 	if p := t.Spec.Resources; p != nil {
@@ -76,22 +79,23 @@ func intOrPercent(v intstr.IntOrString) (autoscaling.IntOrPercent, error) {
 	return autoscaling.IntOrPercent{Value: n, Percent: true}, err
 }
 
-func containers(p corev1.PodSpec) []autoscaling.Container {
+func containers(p corev1.PodSpec, read deployed.ConfigMaps) []autoscaling.Container {
 	var all []autoscaling.Container
 	for _, c := range p.InitContainers {
 		role := autoscaling.Init
 		if kubernetes.IsSidecar(c) {
 			role = autoscaling.Sidecar
 		}
-		all = append(all, container(c, role))
+		all = append(all, Container(read.Inline(c), role))
 	}
 	for _, c := range p.Containers {
-		all = append(all, container(c, autoscaling.App))
+		all = append(all, Container(read.Inline(c), autoscaling.App))
 	}
 	return all
 }
 
-func container(c corev1.Container, role autoscaling.Role) autoscaling.Container {
+// Container returns what the rules read of c. Of its variables and its command, only the sizes of a runtime are kept.
+func Container(c corev1.Container, role autoscaling.Role) autoscaling.Container {
 	out := autoscaling.Container{
 		Name: c.Name, Role: role, Image: c.Image, Command: autoscaling.SizeWords(slices.Concat(c.Command, c.Args)),
 		Resources: kubernetes.Resources(c.Resources), Liveness: probe(c.LivenessProbe), Startup: probe(c.StartupProbe), Env: kubernetes.RuntimeSizes(c),

@@ -93,7 +93,9 @@ func (c connection) openSubject(ctx context.Context, file scenarios.File) (i ins
 
 func (i *inspection) setGoal(ctx context.Context) (err error) {
 	i.goal, err = i.readGoal(ctx)
-	i.goal.LeastWindow, i.goal.Heaps, i.goal.FillsHeaps = i.counters.Traits().LeastWindow, i.workload.Heaps(), i.fillsHeaps
+	i.goal.LeastWindow = i.counters.Traits().LeastWindow
+	i.goal.Heaps = i.workload.Heaps(i.workload.ConfigMaps(ctx))
+	i.goal.FillsHeaps = i.fillsHeaps
 	return err
 }
 

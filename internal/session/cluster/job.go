@@ -95,7 +95,7 @@ func (j *job) inspect(ctx context.Context, c connection, file scenarios.File) (e
 	if bed.Goal, err = (inspection{connection: c, workload: w.Kube}).readGoal(ctx); err != nil {
 		return err
 	}
-	bed.File, bed.Build, bed.Goal.Heaps = w.File(), w.Build(), w.Heaps()
+	bed.File, bed.Build, bed.Goal.Heaps = w.File(), w.Build(), w.Heaps(w.ConfigMaps(ctx))
 	for _, name := range w.Emptied() {
 		bed.Warnings = append(bed.Warnings, "volume "+name+" is empty in the copy: if the Job reads it, set it in workload.copy_patch")
 	}
@@ -108,7 +108,7 @@ func (j *job) inspect(ctx context.Context, c connection, file scenarios.File) (e
 		bed.Known = append(bed.Known, w.Configured(ctx)...)
 		bed.HasPast = w.HasRun()
 	}
-	around, err := snapshot.OfJob(c.client, w.Tested())
+	around, err := snapshot.OfJob(ctx, c.client, w.Tested())
 	around.Workload.Fargate = w.OnFargate(ctx)
 	bed.Around = &around
 	return err

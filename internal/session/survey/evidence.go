@@ -25,6 +25,8 @@ type workload struct {
 	// around is what acts on it, unless unread says why that is not known.
 	around autoscaling.Snapshot
 	unread error
+	// configMaps are those of its namespace.
+	configMaps deployed.ConfigMaps
 	// decision is that of its owners, unless an annotation has a mistake.
 	decision owners.Decision
 	mistake  error
@@ -37,7 +39,7 @@ const catTime = time.Minute
 func (w workload) readEvidence(ctx context.Context, goal trial.Goal, s autoscaling.Snapshot) *live.Evidence {
 	e := live.New(live.Workload{Goal: goal, Deployed: true, HasPast: true})
 	e.AddMetrics(slices.Concat(w.Known(ctx), w.workingSets()), nil)
-	for _, container := range w.JVMs() {
+	for _, container := range w.JVMs(w.configMaps) {
 		e.AddJVM(container)
 	}
 	for _, c := range w.scanned.Containers {

@@ -107,6 +107,7 @@ func (w workload) goal(s autoscaling.Snapshot) (trial.Goal, error) {
 	if err != nil {
 		return goal, err
 	}
+	goal.Heaps = w.Heaps(w.configMaps)
 	goal.Tuning = w.from.Choices.Over(goal.Tuning)
 	goal.Minimums = append(w.decision.Minimums(goal.Before), w.decision.ConfirmedRequests(goal.Before)...)
 	return autoscaling.WithScalers(autoscaling.WithPod(goal, s), s).Within(s.Ranges()...)

@@ -210,9 +210,9 @@ func (s *Survey) withHistories(ctx context.Context, from Sources) ([]workload, e
 	}
 	all := lists.Map(s.workloads, func(listed *deployed.Listed) workload {
 		serving := listed.Serving()
-		t, w := serving.Original(), workload{Listed: listed, from: from}
+		t, w := serving.Original(), workload{Listed: listed, from: from, configMaps: listed.ConfigMaps(ctx)}
 		w.scanned = cmp.Or(scanned[nameOf(t)], &ranking.Workload{})
-		w.around, w.unread = s.around.Of(w.Tested(), serving.NewestPod())
+		w.around, w.unread = s.around.Of(w.Tested(), serving.NewestPod(), w.configMaps)
 		w.decision, w.mistake = w.Decision(s.namespaces[t.Namespace])
 		w.running = RunningOf(t, serving.Pods, len(w.around.HPAs)+len(w.around.ScaledObjects) > 0)
 		return w

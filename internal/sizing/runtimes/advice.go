@@ -20,8 +20,8 @@ const MaxHeapShare = 0.85
 // Advise compares the environment and command line of a container with its derived limits. It says nothing of a setting that is
 // missing: a Go module from 1.25 and the JVM from 10 on read the limits themselves.
 func Advise(c trial.ContainerSettings, env map[string]string, command []string) []trial.RuntimeAdvice {
-	a := adviser{c: c, env: env, memory: float64(c.MemoryLimit), cores: max(1, int(math.Ceil(c.CPULimit.Cores())))}
-	a.words = Program{Command: command}.words() // sh -c "exec java -Xmx1g -jar app.jar" is one argument
+	a := adviser{Program: Program{Env: env, Command: command}, c: c, memory: float64(c.MemoryLimit)}
+	a.cores = max(1, int(math.Ceil(c.CPULimit.Cores())))
 	if c.CPULimit > 0 {
 		a.threads("GOMAXPROCS", env["GOMAXPROCS"], 2, "Go sets this by itself if go.mod says 1.25 or later")
 		a.threads("-XX:ActiveProcessorCount", last(a.javaOptions(), "-XX:ActiveProcessorCount="), 1, "the JVM sets this by itself")
@@ -60,11 +60,10 @@ func goSize(s string) (bytes float64, ok bool) {
 }
 
 type adviser struct {
+	Program
 	c      trial.ContainerSettings
-	env    map[string]string
-	words  []string // of the command line
-	memory float64  // limit in bytes
-	cores  int      // CPU limit, rounded up
+	memory float64 // limit in bytes
+	cores  int     // CPU limit, rounded up
 	found  []trial.RuntimeAdvice
 }
 
@@ -77,15 +76,15 @@ func (a *adviser) add(setting, now, suggest, why string) {
 // goMemory checks GOMEMLIMIT, which covers all memory of the Go runtime. Go's guide to the garbage collector leaves 5–10% of the
 // limit for the rest.
 func (a *adviser) goMemory() {
-	now, suggest := a.env["GOMEMLIMIT"], a.share(0.9)+"MiB"
+	now, suggest := a.Env["GOMEMLIMIT"], a.share(0.9)+"MiB"
 	bytes, ok := goSize(now)
 	switch {
 	case ok && bytes > 0.95*a.memory:
 		a.add("GOMEMLIMIT", now, suggest, "the heap may grow past the memory limit of %s before the garbage collector runs")
-	case ok && bytes < 0.5*a.memory && a.env["GOGC"] != "off": // with GOGC=off, garbage would fill a higher value
+	case ok && bytes < 0.5*a.memory && a.Env["GOGC"] != "off": // with GOGC=off, garbage would fill a higher value
 		a.add("GOMEMLIMIT", now, suggest, "the collector works hard to stay below it, while the memory limit is %s; "+
 			"right only if the rest is used outside of Go's heap")
-	case !ok && a.env["GOGC"] == "off":
+	case !ok && a.Env["GOGC"] == "off":
 		a.add("GOMEMLIMIT", now, suggest, "with GOGC=off no garbage is collected until memory reaches the limit of %s")
 	}
 }
@@ -109,18 +108,6 @@ func (a *adviser) threads(setting, now string, least int, note string) {
 	}
 }
 
-// javaOptions: later ones win.
-func (a *adviser) javaOptions() []string {
-	options := strings.Fields(a.env["JAVA_TOOL_OPTIONS"] + " " + a.env["JDK_JAVA_OPTIONS"])
-	for _, word := range a.words {
-		if word == "-jar" || word == "-m" || word == "--module" {
-			break // what follows is for the program
-		}
-		options = append(options, word)
-	}
-	return append(options, strings.Fields(a.env["_JAVA_OPTIONS"])...)
-}
-
 // javaMemory checks the heap. Metaspace, threads and code cache need about a quarter beside it. MinRAMPercentage, despite its name,
 // is the share of a small memory, where MaxRAMPercentage has no effect.
 func (a *adviser) javaMemory() {
@@ -128,7 +115,7 @@ func (a *adviser) javaMemory() {
 	// Small is a share below the default heap of 96 MiB × 1.3: at 50%, memory below 250 MiB (set_heap_size in HotSpot's
 	// arguments.cpp).
 	small := func(percentage float64) bool { return a.memory*percentage/100 < 1.3*96*float64(scenarios.MiB) }
-	first := last(options, "-Xms")
+	first := last(options, "-Xms", "-XX:InitialHeapSize=")
 	if heap, ok := sizeIn(first); ok && heap > MaxHeapShare*a.memory {
 		a.add("-Xms", first, "", "the heap is never smaller than this, which leaves too little of the memory limit of %s")
 	}
@@ -159,11 +146,7 @@ func (a *adviser) javaMemory() {
 
 // nodeMemory checks V8's old space, in MiB.
 func (a *adviser) nodeMemory() {
-	options := strings.Fields(a.env["NODE_OPTIONS"] + " " + strings.Join(a.words, " "))
-	for i, word := range options {
-		options[i] = strings.ReplaceAll(word, "_", "-") // V8 takes both
-	}
-	now := last(options, "--max-old-space-size=")
+	now := last(a.nodeOptions(), "--max-old-space-size=")
 	if n, err := strconv.ParseFloat(now, 64); err == nil && n*float64(scenarios.MiB) > 0.9*a.memory {
 		a.add("--max-old-space-size", now, a.share(0.75), "the heap may outgrow the memory limit of %s before it is collected")
 	}
@@ -171,8 +154,9 @@ func (a *adviser) nodeMemory() {
 
 // workers checks servers that fork as many processes as they are told.
 func (a *adviser) workers() {
-	name, now, serves := "WEB_CONCURRENCY", a.env["WEB_CONCURRENCY"], false
-	for i, word := range a.words {
+	name, now, serves := "WEB_CONCURRENCY", a.Env["WEB_CONCURRENCY"], false
+	words := a.words()
+	for i, word := range words {
 		switch word[strings.LastIndex(word, "/")+1:] {
 		case "gunicorn", "uvicorn", "hypercorn", "puma":
 			serves = true
@@ -181,8 +165,8 @@ func (a *adviser) workers() {
 		switch {
 		case serves && joined:
 			name, now = "--workers", value
-		case serves && (word == "--workers" || word == "-w") && i+1 < len(a.words):
-			name, now = word, a.words[i+1]
+		case serves && (word == "--workers" || word == "-w") && i+1 < len(words):
+			name, now = word, words[i+1]
 		}
 	}
 	enough := 2*a.cores + 1

@@ -41,7 +41,7 @@ func Follow(all []trial.RuntimeAdvice, env map[string]string, command []string) 
 func changed(a trial.RuntimeAdvice) *strings.Replacer {
 	switch a.Setting {
 	case "-Xms":
-		return strings.NewReplacer("-Xms"+a.Now, a.Suggest)
+		return strings.NewReplacer("-Xms"+a.Now, a.Suggest, "-XX:InitialHeapSize="+a.Now, a.Suggest)
 	case "-Xmx":
 		return strings.NewReplacer("-Xmx"+a.Now, a.Suggest, "-XX:MaxHeapSize="+a.Now, a.Suggest)
 	}

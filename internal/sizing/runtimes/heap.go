@@ -44,19 +44,20 @@ func (p Program) Heap(container string) (h trial.Heap, known bool) {
 
 // signs tell a runtime.
 type signs struct {
-	programs         []string
-	image, variables *regexp.Regexp
-	heap             func(Program) (trial.Heap, bool)
+	programs   []string
+	image      *regexp.Regexp
+	isVariable func(name string) bool
+	heap       func(Program) (trial.Heap, bool)
 }
 
 var knownRuntimes = []signs{
 	{[]string{"java", "catalina.sh"}, regexp.MustCompile(`(^|[^a-z])(java|jvm|(open)?jdk|jre|temurin|(amazon)?corretto|tomcat|jetty|wildfly)([^a-z/][^/]*)?$`),
-		regexp.MustCompile(`^(JAVA_TOOL_OPTIONS|JDK_JAVA_OPTIONS|_JAVA_OPTIONS|JAVA_OPTS|CATALINA_OPTS|` +
-			strings.Join(productOptions, "|") + `)$`), Program.javaHeap},
+		scenarios.HasJavaOptions, Program.javaHeap},
 	// The tag keeps out others of that name, such as calico/node:v3.
 	{[]string{"node", "nodejs", "npm", "npx", "yarn", "pnpm"}, regexp.MustCompile(`(^|/)(node($|@|:(\d|lts|current|latest|alpine|slim))|nodejs[^/]*$)`),
-		regexp.MustCompile(`^NODE_(OPTIONS|ENV)$`), Program.nodeHeap},
-	{[]string{"dotnet"}, regexp.MustCompile(`(^|/)dotnet/`), regexp.MustCompile(`^(DOTNET|ASPNETCORE|COMPlus)_`), Program.dotnetHeap},
+		regexp.MustCompile(`^NODE_(OPTIONS|ENV)$`).MatchString, Program.nodeHeap},
+	{[]string{"dotnet"}, regexp.MustCompile(`(^|/)dotnet/`),
+		regexp.MustCompile(`^(DOTNET|ASPNETCORE|COMPlus)_`).MatchString, Program.dotnetHeap},
 }
 
 // runtime trusts the command line most, and variables least; nil: none is recognised.
@@ -65,7 +66,7 @@ func (p Program) runtime() func(Program) (trial.Heap, bool) {
 		func(s signs) bool { return slices.ContainsFunc(s.programs, p.runs) },
 		func(s signs) bool { return s.image.MatchString(p.Image) },
 		func(s signs) bool {
-			return slices.ContainsFunc(slices.Collect(maps.Keys(p.Env)), s.variables.MatchString)
+			return slices.ContainsFunc(slices.Collect(maps.Keys(p.Env)), s.isVariable)
 		},
 	} {
 		if at := slices.IndexFunc(knownRuntimes, matches); at >= 0 {
@@ -114,11 +115,16 @@ func (p Program) goHeap() (trial.Heap, bool) {
 
 const nodeDefault = "the default of Node.js"
 
+// nodeOptions returns the options of Node.js, the one that wins last. V8 takes an underscore for a hyphen.
+func (p Program) nodeOptions() []string {
+	return strings.Fields(strings.ReplaceAll(p.variable("NODE_OPTIONS")+" "+strings.Join(p.Command, " "), "_", "-"))
+}
+
 // nodeHeap returns the heap of a Node.js program. The default is the most that Node.js 24 takes, as heap_size_limit
 // shows it: half the limit, and a young generation that doubles in steps. Versions 20, 22 and 26 have a smaller young
 // generation. All rest near 2Gi between limits of 4Gi and 15Gi, which a newer V8 does not.
 func (p Program) nodeHeap() (heap trial.Heap, known bool) {
-	options := strings.Fields(strings.ReplaceAll(p.variable("NODE_OPTIONS")+" "+strings.Join(p.Command, " "), "_", "-")) // V8 takes both
+	options := p.nodeOptions()
 	if text := last(options, "--max-old-space-size-percentage="); text != "" {
 		heap.Source = "--max-old-space-size-percentage=" + text + " of Node.js"
 		heap.Share, known = percent(text)

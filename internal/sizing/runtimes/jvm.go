@@ -16,11 +16,6 @@ var javaProduct = regexp.MustCompile(`(^|/)(` + strings.Join([]string{
 	`jenkins|nexus3|sonarqube|teamcity-server|artifactory-\w+|gerrit|jira-\w+|confluence|bitbucket|zeebe`,
 }, "|") + `)([:@][^/]*)?$`)
 
-// productOptions are the variables by which their start scripts take the size of the heap.
-var productOptions = []string{
-	"KAFKA_HEAP_OPTS", "ES_JAVA_OPTS", "OPENSEARCH_JAVA_OPTS", "LS_JAVA_OPTS", "SOLR_JAVA_MEM", "JAVA_OPTS_KC_HEAP",
-}
-
 // LooksLikeJVM guesses from the image of a container, and from its command line and the names of its variables.
 func LooksLikeJVM(image string, words ...string) bool {
 	return javaProduct.MatchString(image) || jvmWord.MatchString(image) || slices.ContainsFunc(words, jvmWord.MatchString)

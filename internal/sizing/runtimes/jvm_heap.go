@@ -2,6 +2,7 @@ package runtimes
 
 import (
 	"cmp"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -26,7 +27,7 @@ func fillOptions(h trial.Heap, limit scenarios.Bytes) string {
 	return noStart + " -XX:InitialRAMPercentage=100.0 " + touch // the JVM cuts the share down to the ceiling
 }
 
-func (p Program) javaHeap() (trial.Heap, bool) { return javaHeap(p.heapOptions()) }
+func (p Program) javaHeap() (trial.Heap, bool) { return javaHeap(p.javaOptions()) }
 
 // javaHeap follows set_heap_size in HotSpot's arguments.cpp.
 func javaHeap(options []string) (trial.Heap, bool) {
@@ -51,16 +52,35 @@ func javaHeap(options []string) (trial.Heap, bool) {
 	return h, large && small && ofLimit && (given != "" || !slices.Contains(options, Unread))
 }
 
-// heapOptions: later ones win. JAVA_OPTS and CATALINA_OPTS are for start scripts; java itself does not read them.
-func (p Program) heapOptions() []string {
-	text, words := p.variable("JAVA_TOOL_OPTIONS")+" "+p.variable("JDK_JAVA_OPTIONS"), p.words()
-	for _, name := range append([]string{"JAVA_OPTS", "CATALINA_OPTS"}, productOptions...) {
-		if len(words) == 0 || path.Base(words[0]) != "java" || strings.Contains(strings.Join(words, " "), name) {
-			text += " " + p.variable(name)
+// scriptVariables are the usual variables of start scripts, the one that wins last.
+var scriptVariables = []string{
+	"JAVA_OPTS", "JAVA_OPTIONS", "JVM_OPTS", "JVM_ARGS", "CATALINA_OPTS", "KAFKA_HEAP_OPTS", "ES_JAVA_OPTS",
+	"OPENSEARCH_JAVA_OPTS", "LS_JAVA_OPTS", "SOLR_JAVA_MEM", "JAVA_OPTS_KC_HEAP", "JAVA_OPTS_APPEND",
+}
+
+// javaOptions returns the options of the JVM, the one that wins last. The variables of start scripts count unless the
+// command is java itself, which does not read them. A variable of an unusual name loses to all others, because it may
+// be for a tool beside the service.
+func (p Program) javaOptions() (options []string) {
+	ofJVM := []string{"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"}
+	usual := slices.Concat(ofJVM, scriptVariables)
+	unusual := slices.DeleteFunc(slices.Sorted(maps.Keys(p.Env)), func(name string) bool {
+		return !scenarios.HasJavaOptions(name) || slices.Contains(usual, name) || name == FillVariable
+	})
+	words := p.words()
+	hasScript := len(words) == 0 || path.Base(words[0]) != "java"
+	for _, name := range slices.Concat(unusual, usual) {
+		if hasScript || slices.Contains(ofJVM, name) || strings.Contains(strings.Join(words, " "), name) {
+			options = append(options, strings.Fields(p.variable(name))...)
 		}
 	}
-	a := adviser{env: map[string]string{"JAVA_TOOL_OPTIONS": text, FillVariable: p.variable(FillVariable)}, words: words}
-	return a.javaOptions()
+	for _, word := range words {
+		if word == "-jar" || word == "-m" || word == "--module" {
+			break // what follows is for the program
+		}
+		options = append(options, word)
+	}
+	return append(options, strings.Fields(p.variable(FillVariable))...)
 }
 
 // FillNotice is what a JVM prints first if FillVariable is set.

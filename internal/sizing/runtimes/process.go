@@ -73,7 +73,7 @@ func (p Process) jvmOptions() []string {
 	if p.Capacity > 0 && len(p.Arguments) < longestArguments {
 		return counted
 	}
-	return append(counted[:max(len(counted)-1, 0)], (&adviser{env: p.Env, words: p.words()}).javaOptions()...)
+	return append(counted[:max(len(counted)-1, 0)], p.javaOptions()...)
 }
 
 var fileOfOptions = regexp.MustCompile(`^(@|-XX:(Flags|VMOptionsFile)=)`)

@@ -88,7 +88,7 @@ func (s *search) changes(edit *Edit, workload render.Object, rendered []render.O
 		if err := s.changeContainer(&c, settings); err != nil {
 			return nil, err
 		}
-		container := render.ContainerOf(workload.Value, c.Value, settings)
+		container := render.ContainerOf(workload.Value, settings)
 		if tested := s.want.Images[container.Name]; render.Varies(container.Image) &&
 			render.Glob(render.Placeholder.ReplaceAllString(container.Image, render.Unknown))(tested) {
 			s.Warnings = append(s.Warnings,
@@ -97,6 +97,7 @@ func (s *search) changes(edit *Edit, workload render.Object, rendered []render.O
 		}
 		edit.Containers = append(edit.Containers, container)
 	}
+	edit.Edited = c.Value
 	if s.want.Replicas > 0 {
 		c.set("replicas", replicas(), s.want.Replicas, nil)
 	}

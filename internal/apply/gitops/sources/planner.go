@@ -61,7 +61,7 @@ func (p *Planner) Places(ctx context.Context, want Want) (map[string]trial.Setti
 		}
 		for _, o := range found.Matches {
 			places[s.Describe(r)] = lists.Map(want.Settings, func(c trial.ContainerSettings) trial.ContainerSettings {
-				c.Resources = render.ContainerOf(o.Value, o.Value, c).Resources
+				c.Resources = render.ContainerOf(o.Value, c).Resources
 				return c
 			})
 		}

@@ -47,8 +47,11 @@ type Edit struct {
 	Shared, Derived []string
 	// Rendered are the objects of the place before the edit, the workload first.
 	Rendered []any
-	// Containers are those of Want.Settings: with the resources before the edit, and the variables and arguments after it.
+	// Containers are those of Want.Settings, with their images and their resources before the edit.
 	Containers []autoscaling.Container
+	// Edited is the workload after the edit. ConfigMap returns the data of a ConfigMap that is deployed with it.
+	Edited    any
+	ConfigMap func(name string) (data map[string]string, found bool)
 	// Unwritten says which autoscalers had to change too, and are not in the checkout.
 	Unwritten []string
 
@@ -85,7 +88,7 @@ func (s *search) run() (_ Edit, err error) {
 		return Edit{}, ErrNoDraft
 	}
 	s.StandIn(s.workload.Root)
-	edit := Edit{Place: s.Describe(s.workload.Root)}
+	edit := Edit{Place: s.Describe(s.workload.Root), ConfigMap: s.configMap}
 	if err := s.plan(&edit); err != nil {
 		return Edit{}, fmt.Errorf("%s: %w", edit.Place, cmp.Or(s.ctx.Err(), err))
 	}
@@ -152,6 +155,16 @@ func (s *search) writeProven(edit *Edit, steps [][]change) (render.Edits, error)
 func reaches(w render.Where, revision string) bool {
 	trunk := func(branch string) bool { return branch == "main" || branch == "master" }
 	return revision == "" || revision == "HEAD" || revision == w.Branch || trunk(revision) && !trunk(w.Branch) && !w.IsBase
+}
+
+// configMap returns the data of a ConfigMap that the root of the workload renders, or else a root beside it.
+func (s *search) configMap(name string) (data map[string]string, found bool) {
+	o, found := s.LookUp(s.workload.Root, render.ID{Kind: "ConfigMap", Namespace: s.want.Namespace, Name: name}, nil)
+	data = map[string]string{}
+	for key, value := range render.MapOf(render.Get(o.Value, "data")) {
+		data[key] = render.Text(value)
+	}
+	return data, found
 }
 
 // surroundings are the workload, the other objects of its root and those beside its HelmRelease, and its autoscalers elsewhere.

@@ -99,7 +99,6 @@ func (l *Listed) GoalFrom(before objects.Object, file *scenarios.File) (_ trial.
 	}
 	goal := trial.NewGoal(l.file)
 	goal.Pods = l.Serving().OriginalReplicas()
-	goal.Heaps = l.Heaps()
 	return goal.Within(RangesWithinPod(l.Template().Spec, int64(len(goal.Before)))...)
 }
 
@@ -115,9 +114,9 @@ func (l *Listed) Known(ctx context.Context) []trial.LiveUse {
 }
 
 // JVMs returns the names of the containers whose image, command or variables suggest a JVM.
-func (l *Listed) JVMs() (containers []string) {
+func (l *Listed) JVMs(read ConfigMaps) (containers []string) {
 	for _, c := range kubernetes.LongRunning(l.Template().Spec) {
-		if LooksLikeJVM(c) {
+		if LooksLikeJVM(read.Inline(c)) {
 			containers = append(containers, c.Name)
 		}
 	}

@@ -25,9 +25,9 @@ func (r *Reader) Advise(settings trial.Settings) []trial.RuntimeAdvice {
 }
 
 // Heaps returns the heap of each container in the Pod template whose maximum heap size is known.
-func (r *Reader) Heaps() (all []trial.Heap) {
+func (r *Reader) Heaps(read ConfigMaps) (all []trial.Heap) {
 	for _, c := range kubernetes.LongRunning(r.Template().Spec) {
-		if h, known := ProgramOf(c).Heap(c.Name); known {
+		if h, known := ProgramOf(read.Inline(c)).Heap(c.Name); known {
 			all = append(all, h)
 		}
 	}
