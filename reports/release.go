@@ -10,6 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -76,7 +77,9 @@ func writeBack(r Run) document.Step {
 	release := r.Goal.Release
 	step := writeBackStep(r, "writes these values into the manifests")
 	switch {
-	case release.MayLower() || !lowersAValue(r):
+	case !lowersAValue(r):
+	case release.MayLower():
+		step.Text += "; to lower them, it asks once which cluster they are for"
 	case raisesAValue(r):
 		step.Text = "raises values there; without production's history, only --allow cluster lowers them"
 	default:
@@ -103,10 +106,12 @@ func raisesAValue(r Run) bool {
 	})
 }
 
-// lowersAValue reports whether a search recommends less than today's value, or a limit where there is none.
+// lowersAValue reports whether a search recommends less than today's value, or a limit for a container that has only
+// other values.
 func lowersAValue(r Run) bool {
 	return slices.ContainsFunc(answersOf(r), func(a Answer) bool {
-		addsLimit := a.Before == 0 && a.Setting == trial.LimitSetting
+		today, _ := r.Goal.Before.Of(a.Container)
+		addsLimit := a.Before == 0 && a.Setting == trial.LimitSetting && today.Resources != scenarios.Resources{}
 		return a.Recommended != nil && *a.Recommended > 0 && (*a.Recommended < a.Before || addsLimit)
 	})
 }

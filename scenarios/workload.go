@@ -287,17 +287,21 @@ func simulatedValue(s *SimulatedService) value {
 // runtimeVariables tell a language runtime how much to use. Options may hold passwords, so only words of these shapes
 // are kept.
 var runtimeVariables = map[string]*regexp.Regexp{
-	"GOMEMLIMIT":        regexp.MustCompile(`^(off|[0-9]+([KMGT]iB|B)?)$`),
-	"GOMAXPROCS":        regexp.MustCompile(`^[0-9]+$`),
-	"GOGC":              regexp.MustCompile(`^(off|[0-9]+)$`),
-	"WEB_CONCURRENCY":   regexp.MustCompile(`^[0-9]+$`),
-	"JAVA_TOOL_OPTIONS": javaSize,
-	"JDK_JAVA_OPTIONS":  javaSize,
-	"_JAVA_OPTIONS":     javaSize,
-	"JAVA_OPTS":         javaSize,
-	"CATALINA_OPTS":     javaSize,
-	"NODE_OPTIONS":      regexp.MustCompile(`^--max[-_]old[-_]space[-_]size=[0-9]+$`),
+	"GOMEMLIMIT":              regexp.MustCompile(`^(off|[0-9]+([KMGT]iB|B)?)$`),
+	"GOMAXPROCS":              regexp.MustCompile(`^[0-9]+$`),
+	"GOGC":                    regexp.MustCompile(`^(off|[0-9]+)$`),
+	"WEB_CONCURRENCY":         regexp.MustCompile(`^[0-9]+$`),
+	"JAVA_TOOL_OPTIONS":       javaSize,
+	"JDK_JAVA_OPTIONS":        javaSize,
+	"_JAVA_OPTIONS":           javaSize,
+	"JAVA_OPTS":               javaSize,
+	"CATALINA_OPTS":           javaSize,
+	"DOTNET_GCHeapHardLimit":  hexadecimal,
+	"COMPlus_GCHeapHardLimit": hexadecimal,
+	"NODE_OPTIONS":            regexp.MustCompile(`^--max[-_]old[-_]space[-_]size=[0-9]+$`),
 }
+
+var hexadecimal = regexp.MustCompile(`^(0[xX])?[0-9a-fA-F]{1,16}$`)
 
 // javaVariable matches the names under which the JVM and the start scripts of Java programs take options.
 var javaVariable = regexp.MustCompile(`(JAVA|JVM|CATALINA|HEAP)\w*(OPTS|OPTIONS|ARGS|FLAGS)|JAVA_MEM$`)

@@ -7,6 +7,8 @@ type Origin struct {
 	Context string `json:"context,omitempty"`
 	// UID is that of the object, and so tells its cluster by whichever address that is reached.
 	UID string `json:"uid"`
+	// NamespaceUID is that of the object's namespace. It is absent if the namespace could not be read.
+	NamespaceUID string `json:"namespace_uid,omitempty"`
 	// Images are by the names of their containers.
 	Images map[string]string `json:"images"`
 	// DeployedBy is missing if the object has no marks of Flux, Argo CD or Helm.

@@ -44,8 +44,8 @@ type HelmValue struct {
 	Secret bool `json:"secret,omitempty"`
 }
 
-// MayLower reports whether the test knows enough of production to lower the values in the manifests. The cluster of
-// the test may be a staging cluster, whose Pods say nothing about what production needs.
+// MayLower reports whether the test has measured a deployed version of the workload, or has read a day of its history.
 func (r Release) MayLower() bool {
-	return len(r.Throwaway) == 0 && (r.Manifests == "" || r.New || r.ProductionHistory)
+	hasMeasured := r.Deployed && r.Namespace == ""
+	return len(r.Throwaway) == 0 && (hasMeasured || r.ProductionHistory)
 }

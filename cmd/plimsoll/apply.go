@@ -29,11 +29,12 @@ It takes the latest tune or envelope, or RUN: a folder, report.json or run.plims
   - comes from past usage without a load test, unless you add --allow untested
   - comes from another image, or is older than 30 days
   - conflicts with an autoscaler or a heap size
-A result from another cluster or namespace, or from manifests, only raises values (docs/releases.md).
+A result lowers values only in the cluster and namespace that it has measured (docs/releases.md).
 
 With --to it edits a Git checkout instead, and needs no cluster: plain manifests, a Kustomize overlay, Helm values, a Flux
 HelmRelease or an Argo CD Application. It renders the manifests before and after the edit, and refuses
 an edit that would also change something else.
+The values in a folder only rise until --bind has recorded, once, which cluster and namespace the folder is for.
 After a tune of several workloads, or given a fleet.json or a scan.json, --to applies all their results.
 --branch then makes one branch with a commit for each workload, and with --pull-request one pull request.
 -n selects the workloads of one namespace.
@@ -45,6 +46,7 @@ Exit codes: 0 changed, or nothing to change · 1 the new Pods failed, and it was
   plimsoll apply plimsoll-report/2026-12-17-114700/report.json --yes
   plimsoll apply --context production                     raise what staging has shown to be too low
   plimsoll apply --to ../deploy/overlays/prod --dry-run
+  plimsoll apply --to ../deploy/overlays/prod --bind       after a tune in production; needed once
   plimsoll apply --to ../deploy --pull-request
   plimsoll apply plimsoll-report/scan/latest --to ../deploy --branch new-sizes --allow untested`,
 		Args: cobra.ArbitraryArgs,
@@ -89,7 +91,8 @@ Exit codes: 0 changed, or nothing to change · 1 the new Pods failed, and it was
 	}
 	c.Flags().BoolVarP(&yes, "yes", "y", false, "apply without asking for confirmation")
 	c.Flags().StringSliceVar(&config.Allow, "allow", nil,
-		"skip these safety `checks`: cluster (lower what was tested in another cluster or namespace), image (tested with another image), "+
+		"skip these safety `checks`: cluster (lower the values of a workload that was not measured), "+
+			"image (tested with another image), "+
 			"age (result older than 30 days), resources (changed since the test), autoscalers (conflict with an autoscaler), "+
 			"heap (may outgrow the memory limit), untested (values without a load test). "+
 			"With --to: derived (the chart computes other fields from the resources), "+

@@ -4,17 +4,25 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops"
+	"github.com/plimsoll/plimsoll/internal/display/shell"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/fleet"
 )
 
 func registerApplyTo(flags *pflag.FlagSet, to *gitops.Config) {
 	flags.StringVar(&to.Path, "to", "", "edit the Git checkout in this `folder`, or one file of it, instead of the cluster")
 	flags.BoolVar(&to.DryRun, "dry-run", false, "with --to: print the diff, and change nothing")
+	flags.BoolVar(&to.Bind, "bind", false,
+		"with --to: record in Git that the folder is for the cluster and namespace of this result, "+
+			"so that its values may fall")
 	flags.BoolVar(&to.PullRequest, "pull-request", false, "with --to: push a branch and open a pull request, and leave the checkout as it is")
 	flags.StringVar(&to.OneBranch, "branch", "",
 		"with --to: commit each workload to one branch of this `name`, and leave the files as they are "+
@@ -40,7 +48,7 @@ func registerApplyTo(flags *pflag.FlagSet, to *gitops.Config) {
 // checkApplyTo refuses flags that would have no effect: above all --dry-run on a cluster.
 func checkApplyTo(c *cobra.Command, to gitops.Config, args []string) error {
 	for _, name := range []string{"to", "dry-run", "pull-request", "branch", "max-changes", "chart", "values", "set",
-		"set-string", "release"} {
+		"set-string", "release", "bind"} {
 		if c.Flags().Changed(name) && to.Path == "" {
 			return fmt.Errorf("--%s needs --to with a folder", name)
 		}
@@ -72,6 +80,27 @@ func (a *app) applyTo(c *cobra.Command, to gitops.Config, results fleet.Results)
 	if len(results.Reports)+len(results.Untested) == 0 {
 		a.notice("Nothing to change: no workload gets new values.")
 	}
+	to.BindCommand = bindCommand(c)
 	to.LookupEnv, to.Out, to.Say = a.lookupEnv, a.Out, a.notice
 	return gitops.Apply(c.Context(), to, results.Reports, results.Untested...)
+}
+
+// bindCommand returns the command that the user has typed, with --bind. It leaves out what may be secret.
+func bindCommand(c *cobra.Command) string {
+	words := append([]string{"plimsoll", "apply"}, lists.Map(c.Flags().Args(), shell.Word)...)
+	flags := typedLine(c).Flags
+	for _, name := range slices.Sorted(maps.Keys(flags)) {
+		for _, value := range flags[name] {
+			switch key, _, _ := strings.Cut(value, "="); {
+			case slices.Contains([]string{"bind", "dry-run", "token", "password", "server"}, name):
+			case name == "set" || name == "set-string":
+				words = append(words, "--"+name, shell.Word(key)+"=VALUE")
+			case c.Flags().Lookup(name).Value.Type() != "bool":
+				words = append(words, "--"+name, shell.Word(value))
+			case value == "true":
+				words = append(words, "--"+name)
+			}
+		}
+	}
+	return strings.Join(append(words, "--bind"), " ")
 }

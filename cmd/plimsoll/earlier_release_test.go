@@ -27,7 +27,7 @@ func TestAScanWithAnAbsoluteTargetGivesTheEditsOfItsRelease(t *testing.T) {
 	earlier.Copy(t, "d3d276e3/scan", ".", "scan.json")
 	earlier.Copy(t, "d3d276e3/scan/deploy", "deploy", "cart.yaml", "hpa.yaml", "web.yaml")
 	commitAll(t, "deploy")
-	got := plimsoll(t, nil, "apply", "scan.json", "--to", "deploy", "--yes", "--allow", "untested,age")
+	got := plimsoll(t, nil, "apply", "scan.json", "--to", "deploy", "--bind", "--yes", "--allow", "untested,age")
 	if got.Code != 0 {
 		t.Fatalf("%+v", got)
 	}

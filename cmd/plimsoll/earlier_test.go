@@ -111,7 +111,7 @@ spec:
 	if err := errors.Join(os.Mkdir("deploy", 0o755), os.WriteFile("deploy/worker.yaml", []byte(manifest), 0o644)); err != nil {
 		t.Fatal(err)
 	}
-	got := plimsoll(t, nil, "apply", "report.json", "--to", "deploy", "--yes", "--allow", "image")
+	got := plimsoll(t, nil, "apply", "report.json", "--to", "deploy", "--bind", "--yes", "--allow", "image")
 	if now, _ := os.ReadFile("deploy/worker.yaml"); got.Code != 0 || !strings.Contains(string(now), "requests: {cpu: 280m, memory: 109Mi}") {
 		t.Errorf("%+v\n%s", got, now)
 	}
@@ -122,7 +122,7 @@ func TestAnEarlierScanIsApplied(t *testing.T) {
 	t.Chdir(t.TempDir())
 	earlier.Copy(t, "1ce321eb/scan", ".", "scan.json")
 	earlier.Copy(t, "1ce321eb/scan/deploy", "deploy", "shop-cart.yaml", "shop-web.yaml")
-	got := plimsoll(t, nil, "apply", "scan.json", "--to", "deploy", "--yes", "--allow", "untested,age")
+	got := plimsoll(t, nil, "apply", "scan.json", "--to", "deploy", "--bind", "--yes", "--allow", "untested,age")
 	if got.Code != 0 || !strings.Contains(got.Err, "an earlier release of plimsoll wrote scan.json") {
 		t.Fatalf("%+v", got)
 	}

@@ -58,8 +58,8 @@ type Result struct {
 	// Allow are the words for what need not fit.
 	Allow []string
 
-	// fromStaging is true if ForProduction has accepted the result for another workload than the tested one.
-	fromStaging bool
+	// unmeasured says why the result is not known to be about the workload that gets it. ForProduction sets it.
+	unmeasured error
 	// left are the values in Settings that ForProduction has left as the workload has them. No trial ran with them.
 	left []trial.ProposedValue
 }

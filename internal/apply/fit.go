@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -61,14 +62,15 @@ func (r Result) Fit(s autoscaling.Snapshot, now trial.Settings, today time.Time)
 	}
 	f.checkAge(r.Report.Started, today)
 	f.checkImages(r, s)
-	if !r.fromStaging && f.checkCluster(r, s) {
+	onlyRaises := r.Untested() == nil && r.WhyOnlyRaises() != nil
+	if !onlyRaises && f.checkCluster(r, s) {
 		f.checkResources(r, s, now)
 	}
 	if !r.Target.Ends() {
 		f.checkAutoscalers(r.Report, r.measured(), s)
 	}
 	f.checkReplicas(r.Report, s)
-	f.checkHeaps(r, s)
+	f.checkHeaps(r, s, now)
 	f.checkRollout(r, s.Workload, now)
 	return f
 }
@@ -145,14 +147,23 @@ func (f *Fit) checkResources(r Result, s autoscaling.Snapshot, now trial.Setting
 	}
 }
 
-func (f *Fit) checkHeaps(r Result, s autoscaling.Snapshot) {
+// checkHeaps refuses a memory limit that a heap may outgrow. A heap that can't be read may outgrow any lower limit,
+// unless the result has measured the workload with that heap.
+func (f *Fit) checkHeaps(r Result, s autoscaling.Snapshot, now trial.Settings) {
 	for _, c := range s.Workload.Containers {
-		if !r.Report.Goal.Derives(trial.Limit{Container: c.Name, Resource: trial.Memory}) {
+		memory := trial.Limit{Container: c.Name, Resource: trial.Memory}
+		if !r.Report.Goal.Derives(memory) {
 			continue
 		}
 		limits, _ := r.Settings.Of(c.Name)
 		for _, a := range runtimes.Overflowing(limits, c.Env, c.Command) {
 			f.Refuse(AllowHeap, "%s of container %s is %s: %s", a.Setting, c.Name, cmp.Or(a.Now, "not set"), a.Why)
+		}
+		fallsBlindly := r.unmeasured != nil && r.Falls(memory, trial.LimitSetting, now, false)
+		for _, name := range slices.Sorted(maps.Keys(c.Env)) {
+			if c.Env[name] == runtimes.Unread && fallsBlindly {
+				f.Refuse(AllowHeap, "%s of container %s can't be read, and may set a larger heap", name, c.Name)
+			}
 		}
 	}
 }

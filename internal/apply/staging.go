@@ -1,7 +1,6 @@
 package apply
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,46 +14,32 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// TestedElsewhere reports whether the values go to another namespace than that of the test, or to another cluster.
-// to is the workload in the cluster that gets them, or nil for a checkout, which does not say where it is deployed.
-func (r Result) TestedElsewhere(to *trial.Origin) bool {
-	tested := r.Report.File.Workload.Namespace
-	if tested != "" && r.Target.Namespace != "" && r.Target.Namespace != tested {
-		return true
+// Falls reports whether a request or limit of the result is below what the workload has now. A first limit counts as
+// lower, unless it goes into a checkout whose container has no values at all.
+func (r Result) Falls(l trial.Limit, setting string, now trial.Settings, inCheckout bool) bool {
+	if c, _ := now.Of(l.Container); inCheckout && c.Resources == (scenarios.Resources{}) {
+		return false
 	}
-	was := r.Report.Origin
-	return was != nil && to != nil && was.UID != to.UID && was.Server != to.Server
+	requestRises, limitRises := policy.Rises(r.Report.Goal, r.Settings, now, l)
+	if setting == trial.LimitSetting {
+		return !limitRises && r.Settings.Limit(l) != now.Limit(l)
+	}
+	return !requestRises && r.Settings.Request(l) != now.Request(l)
 }
 
-// mayLower reports whether the test knows enough of the workload that gets the values to lower any of those that
-// its containers have now. A first limit counts as lower.
-func (r Result) mayLower(to *trial.Origin, now trial.Settings) bool {
-	release := r.Report.Goal.Release
-	hasValues := func(c trial.ContainerSettings) bool { return c.Resources != scenarios.Resources{} }
-	switch {
-	case release == nil:
-		return !r.TestedElsewhere(to)
-	case len(release.Throwaway) > 0 && (!release.New || slices.ContainsFunc(now, hasValues)):
-		return false // little data means little memory
-	case release.ProductionHistory && cmp.Or(release.Namespace, r.Report.File.Workload.Namespace) == r.Target.Namespace:
-		return true
-	case release.Manifests != "" && to == nil:
-		return release.New
-	}
-	return !r.TestedElsewhere(to)
-}
-
-const onlyRaises = "the test did not read this workload's history in production, so it only raises values"
-
-// ForProduction returns r as it may be applied to the workload of s, whose containers have now. A test in staging shows
-// what a version needs at least, but not what production's users and data add. So a value of the result is taken only
-// if it is higher, and the workload keeps its other values. The error says that nothing is left to apply.
-func (r Result) ForProduction(s autoscaling.Snapshot, now trial.Settings) (Result, error) {
-	if slices.Contains(r.Allow, AllowCluster) || r.Untested() != nil {
+// ForProduction returns r as it may be applied to the workload of s, whose containers have now. unmeasured is nil if the
+// result has measured that workload. A test of another workload shows what a version needs at least, but not what
+// production's users and data add. So a value of the result is then taken only if it is higher, and the workload keeps
+// its other values. The error says that nothing is left to apply.
+func (r Result) ForProduction(s autoscaling.Snapshot, now trial.Settings, unmeasured error) (Result, error) {
+	r.unmeasured = unmeasured
+	if r.WhyOnlyRaises() == nil {
 		return r, nil
 	}
-	r.fromStaging = r.TestedElsewhere(s.Origin)
-	if r.mayLower(s.Origin, now) {
+	if s.Origin == nil && s.Workload.PodLevel != nil { // the edit of a checkout would remove the Pod's own requests
+		return r, fmt.Errorf("nothing is applied, because spec.resources of the Pod might fall: %w", unmeasured)
+	}
+	if r.Untested() != nil {
 		return r, nil
 	}
 	found := *r.Report.Result.Result
@@ -64,32 +49,29 @@ func (r Result) ForProduction(s autoscaling.Snapshot, now trial.Settings) (Resul
 	var rising []trial.Searched
 	for i, v := range values {
 		searched, isSearched := lists.Find(goal.Limits, func(l trial.Searched) bool { return l.Limit == v.Limit })
-		rises, limitRises := policy.Rises(goal, r.Settings, now, v.Limit)
 		today := now.Request(v.Limit)
 		if v.Setting == trial.LimitSetting {
-			rises = limitRises
 			today = now.Limit(v.Limit)
 		}
 		switch {
 		case !isSearched || v.New == today:
-		case rises:
+		case !r.Falls(v.Limit, v.Setting, now, s.Origin == nil):
 			rising = lists.AppendNew(rising, searched)
 		default:
 			values[i].Now, values[i].New = today, today
-			values[i].Why = "not lowered: " + onlyRaises
+			values[i].Why = "not lowered: " + unmeasured.Error()
 			r.left = append(r.left, values[i])
 			kept = lists.AppendNew(kept, v.Limit)
 		}
 	}
 	if len(kept) > 0 {
 		if len(rising) == 0 {
-			refusal := fmt.Errorf("nothing is applied: %s, and none is too low", onlyRaises)
-			return r, fault.WithRemedy(refusal, fault.Allow("if production is like the test, to lower them",
-				AllowCluster))
+			return r, fmt.Errorf("nothing is applied: no value is too low, and the result only raises values: %w",
+				unmeasured)
 		}
 		found = withoutWhatCountsOn(kept, found)
-		found.Warnings = append(slices.Clone(found.Warnings), fmt.Sprintf("%s; --allow %s also sets %s as tested",
-			onlyRaises, AllowCluster, strings.Join(lists.Map(kept, trial.Limit.String), " and ")))
+		found.Warnings = append(slices.Clone(found.Warnings), fmt.Sprintf("the result only raises %s: %s",
+			strings.Join(lists.Map(kept, trial.Limit.String), " and "), fault.Message(unmeasured)))
 		r.Settings = trial.Proposal{Values: values}.Settings()
 		found.Settings = r.Settings
 		r.Report.Goal.Limits = rising
@@ -100,6 +82,14 @@ func (r Result) ForProduction(s autoscaling.Snapshot, now trial.Settings) (Resul
 	}
 	r.Report.Result = &trial.Step{Result: &found}
 	return r, nil
+}
+
+// WhyOnlyRaises returns why ForProduction lets no value fall, or nil if values may fall.
+func (r Result) WhyOnlyRaises() error {
+	if slices.Contains(r.Allow, AllowCluster) {
+		return nil
+	}
+	return r.unmeasured
 }
 
 // leaves returns the value that the workload keeps in place of the tested value v, if ForProduction has left one.
@@ -122,15 +112,4 @@ func withoutWhatCountsOn(kept []trial.Limit, found trial.Result) trial.Result {
 		return slices.Contains(kept, trial.Limit{Container: a.Container, Resource: runtimes.ResourceOf(a)})
 	})
 	return found
-}
-
-// LowersAsNew reports whether r lowers one of the values in now only because the test took the workload for a new
-// service, in another namespace than the one that gets the values.
-func (r Result) LowersAsNew(now trial.Settings) bool {
-	if release := r.Report.Goal.Release; release == nil || !release.New || !r.fromStaging {
-		return false
-	}
-	return slices.ContainsFunc(r.Report.Goal.Limits, func(l trial.Searched) bool {
-		return r.Settings.Request(l.Limit) < now.Request(l.Limit) || r.Settings.Limit(l.Limit) < now.Limit(l.Limit)
-	})
 }

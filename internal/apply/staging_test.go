@@ -21,7 +21,8 @@ func values(cpu scenarios.MilliCPU, request, limit scenarios.Bytes) trial.Settin
 
 // testedInStaging returns the result of a test in the namespace "shop" of a staging cluster.
 func testedInStaging(found trial.Settings, release *trial.Release) Result {
-	run := reports.Run{Started: time.Now(), Origin: &trial.Origin{Server: "https://staging", UID: "1"}}
+	run := reports.Run{Started: time.Now()}
+	run.Origin = &trial.Origin{Server: "https://staging", UID: "1", NamespaceUID: "shop"}
 	run.Result = &trial.Step{Result: &trial.Result{Verified: true, Settings: found}}
 	run.File.Workload.Namespace = "shop"
 	run.Goal = trial.Goal{Before: values(10, 10, 10), Release: release, Limits: []trial.Searched{
@@ -35,6 +36,7 @@ func testedInStaging(found trial.Settings, release *trial.Release) Result {
 
 func TestForProduction(t *testing.T) {
 	production := &trial.Origin{Server: "https://production", UID: "2"}
+	staging := &trial.Origin{Server: "https://staging"}
 	now := values(200, 256, 512)
 	lower := values(50, 64, 128)
 	mixed := values(50, 600, 700)
@@ -49,24 +51,33 @@ func TestForProduction(t *testing.T) {
 		"nothing rises there":                  {found: lower, to: production},
 		"the user allows the cluster": {found: lower, to: production, allow: []string{AllowCluster},
 			want: lower},
-		"the tested workload itself": {found: lower, to: &trial.Origin{Server: "https://staging"},
-			want: lower},
-		"the test read production's history": {
-			found: lower, to: production, release: &trial.Release{ProductionHistory: true}, want: lower,
+		"the tested workload itself": {found: lower, to: staging, want: lower},
+		"another cluster at the same address": {
+			found: lower, to: &trial.Origin{Server: "https://staging", UID: "2", NamespaceUID: "other"},
 		},
-		"the manifests of a release": {
-			found: mixed, release: &trial.Release{Manifests: "k8s", Deployed: true}, want: values(200, 600, 700),
+		"the same namespace at another address": {
+			found: lower, to: &trial.Origin{Server: "https://tunnel", UID: "2", NamespaceUID: "shop"}, want: lower,
 		},
-		"the manifests of a new service": {found: lower, release: &trial.Release{Manifests: "k8s", New: true},
-			want: lower},
-		"a service that is new only to staging": {
-			found: lower, to: production, release: &trial.Release{Manifests: "k8s", New: true},
+		"a history that may be of another cluster": {
+			found: lower, to: production, release: &trial.Release{ProductionHistory: true},
+		},
+		"the history of this cluster": {
+			found: lower, to: staging, release: &trial.Release{ProductionHistory: true}, want: lower,
+		},
+		"the next version of the workload": {
+			found: lower, to: staging, release: &trial.Release{Manifests: "k8s", Deployed: true}, want: lower,
+		},
+		"a service that was new when it was tested": {
+			found: lower, to: staging, release: &trial.Release{Manifests: "k8s", New: true},
+		},
+		"a throwaway database": {
+			found: lower, to: staging, release: &trial.Release{ProductionHistory: true, Throwaway: []string{"sts/db"}},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := testedInStaging(c.found, c.release)
 			r.Allow = c.allow
-			got, err := r.ForProduction(autoscaling.Snapshot{Origin: c.to}, now)
+			got, err := r.ForProduction(autoscaling.Snapshot{Origin: c.to}, now, r.CheckMeasured(*c.to))
 			switch {
 			case c.want == nil && (err == nil || !strings.Contains(fault.Message(err), "--allow cluster")):
 				t.Errorf("got %v and the error %v, want a refusal that names --allow cluster", got.Settings, err)
@@ -80,19 +91,21 @@ func TestForProduction(t *testing.T) {
 func TestStagingAddsNoLimit(t *testing.T) {
 	s := autoscaling.Snapshot{Origin: &trial.Origin{Server: "https://production", UID: "2"}}
 	now := values(10, 64, 0)
-	got, err := testedInStaging(values(50, 128, 256), nil).ForProduction(s, now)
+	r := testedInStaging(values(50, 128, 256), nil)
+	got, err := r.ForProduction(s, now, r.CheckMeasured(*s.Origin))
 	if want := values(50, 128, 0); err != nil || got.Settings[0] != want[0] {
 		t.Fatalf("got %v and the error %v, want %v", got.Settings, err, want)
 	}
 	fit := got.Fit(s, now, time.Now())
-	if _, refusal := fit.Refusal(); refusal != nil || !strings.Contains(fit.Text(), "only raises values") {
+	if _, refusal := fit.Refusal(); refusal != nil || !strings.Contains(fit.Text(), "only raises") {
 		t.Errorf("the raise is refused with %v, or lacks its warning:%s", refusal, fit.Text())
 	}
 }
 
 func TestAValueThatStaysIsNotConfirmed(t *testing.T) {
 	s := autoscaling.Snapshot{Origin: &trial.Origin{Server: "https://production", UID: "2"}}
-	got, err := testedInStaging(values(50, 300, 400), nil).ForProduction(s, values(200, 256, 512))
+	r := testedInStaging(values(50, 300, 400), nil)
+	got, err := r.ForProduction(s, values(200, 256, 512), r.CheckMeasured(*s.Origin))
 	if want := values(200, 300, 512); err != nil || got.Settings[0] != want[0] {
 		t.Fatalf("got %v and the error %v, want %v", got.Settings, err, want)
 	}
@@ -108,20 +121,12 @@ func TestAValueThatStaysIsNotConfirmed(t *testing.T) {
 	}
 }
 
-func TestAThrowawayDatabaseLowersNothing(t *testing.T) {
-	releases := []trial.Release{{}, {Manifests: "k8s", New: true}, {Manifests: "k8s", ProductionHistory: true}}
-	now := trial.Settings{{Container: "app", Resources: scenarios.Resources{MemoryLimit: scenarios.GiB}}}
-	for _, release := range releases {
-		var r Result
-		r.Report.Goal.Release = &release
-		if !r.mayLower(nil, now) {
-			t.Errorf("%+v may lower no value", release)
-		}
-		if release.Throwaway = []string{"sts/db"}; r.mayLower(nil, now) {
-			t.Errorf("%+v may lower values", release)
-		}
-		if got := r.mayLower(nil, trial.Settings{{Container: "app"}}); got != release.New {
-			t.Errorf("%+v gives a first limit: %v", release, got)
+func TestAHistoryLowersOnlyItsOwnNamespace(t *testing.T) {
+	r := testedInStaging(values(50, 64, 128), &trial.Release{Namespace: "live", ProductionHistory: true})
+	for namespace, lowers := range map[string]bool{"live": true, "shop": false, "other": false} {
+		r.Target.Namespace = namespace
+		if err := r.CheckMeasured(trial.Origin{Server: "https://staging"}); (err == nil) != lowers {
+			t.Errorf("in namespace %s: %v", namespace, err)
 		}
 	}
 }

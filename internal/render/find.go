@@ -171,7 +171,7 @@ func (r *Root) Opaque() bool {
 
 // asked is true of a root that lies where the user said, reads a file there, or is declared there.
 func (s *Search) asked(r *Root) bool {
-	to := s.Where.editedPath()
+	to := s.Where.EditedPath()
 	if to == s.Folder {
 		return true
 	}

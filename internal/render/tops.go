@@ -129,8 +129,8 @@ func (w Where) lastSeen(files []string) string {
 	return ""
 }
 
-// editedPath returns the file of values that the user's flags choose for the edit, and else w.Path.
-func (w Where) editedPath() string {
+// EditedPath returns the file of values that the user's flags choose for the edit, and else w.Path.
+func (w Where) EditedPath() string {
 	file := w.lastSeen(w.Values)
 	if file == "" && len(w.Values) > 0 && w.Chart != "" {
 		return filepath.Join(w.Chart, "values.yaml")

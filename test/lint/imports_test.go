@@ -30,7 +30,7 @@ var mayImport = map[string][]string{
 	"sizing/ranking":    {"scenarios", "display/units", "trial"},
 	"apply/incluster": {"sizing/runtimes", "display/units", "fault", "display/document", "display/shell",
 		"owners", "trial", "kubernetes", "kubernetes/objects", "kubernetes/snapshot", "workload/kube", "reports",
-		"workload/kube/copies", "workload/kube/deployed"},
+		"workload/kube/copies", "workload/kube/deployed", "autoscaling"},
 	"workload/kube/load":   {"fault", "scenarios", "loadgen", "kubernetes", "kubernetes/agent", "session/runner"}, // no workload: one load may serve several
 	"yamledit":             {"input"},
 	"apply/gitops/sources": {"autoscaling", "render", "sizing/runtimes", "trial", "yamledit"},
@@ -181,7 +181,7 @@ var mayImport = map[string][]string{
 		"operator/api", "operator/policy",
 		"workload/kube/deployed"}, // no session: it decides nothing about a trial
 	"operator/pod": {"display/redact", "fault", "scenarios", "display/units", "trial", "kubernetes",
-		"render", "apply/gitops", "store/reportdir", "reports", "session", "session/cluster",
+		"display/shell", "render", "apply/gitops", "store/reportdir", "reports", "session", "session/cluster",
 		"session/event", "session/subject",
 		"operator/api", "operator/policy", "operator/archive", "workload/kube/load", "sizing/baseline", "loadgen",
 		"workload/kube/copies", "workload/kube/deployed"},

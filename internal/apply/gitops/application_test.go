@@ -15,7 +15,7 @@ func application(names ...string) func(*reports.Run) {
 		var a trial.Application
 		var parts []trial.Result
 		for _, name := range append(names, "unreached") {
-			m := reports.Member{Workload: r.File.Workload}
+			m := reports.Member{Workload: r.File.Workload, Origin: r.Origin}
 			m.Workload.Object = "deploy/" + name
 			a.Workloads, parts, r.Members = append(a.Workloads, trial.Workload{Name: name, Goal: r.Goal}), append(parts, *r.Result.Result), append(r.Members, m)
 		}

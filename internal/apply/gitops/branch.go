@@ -110,43 +110,48 @@ func (b *branch) commitStep(ctx context.Context, s step) error {
 	return err
 }
 
-// commitAll is true if its last commit records the tests that change nothing.
-func (b *branch) commitAll(ctx context.Context) (recordsTests bool, _ error) {
+// commitAll returns the title of its last commit if that commit only keeps a record, and else "".
+func (b *branch) commitAll(ctx context.Context) (recorded string, _ error) {
 	steps, err := joinEntangled(ctx, setApart(b.steps))
 	file, unread := b.withConfirmed(b.unchanged)
 	if err := cmp.Or(err, unread); err != nil {
-		return false, err
+		return "", err
 	}
 	if file.After != nil {
+		recorded = recordTitle
 		steps = append(steps, step{message: recordTitle + "\n\n" + recordText, files: []sources.File{file}})
+	}
+	if len(b.bound) > 0 {
+		recorded = bindingsTitle
+		steps = append(steps, step{message: bindingsTitle, files: b.bound})
 	}
 	for _, s := range steps {
 		if err := b.commitStep(ctx, s); err != nil {
-			return false, err
+			return "", err
 		}
 	}
-	return file.After != nil, nil
+	return recorded, nil
 }
 
 // finish makes the branch in the checkout, or pushes it and opens its pull request.
 func (b *branch) finish(ctx context.Context) error {
-	recordsTests, err := b.commitAll(ctx)
+	recorded, err := b.commitAll(ctx)
 	if err != nil {
 		return err
 	}
 	count := units.Count(len(b.values), "workload")
 	title, holds := reports.ProposalsTitle(b.values), "has the new values of "+count
 	if len(b.values) == 0 {
-		title, holds = recordTitle, "only records the tests"
+		title, holds = recorded, "only keeps a record"
 	}
 	switch {
-	case len(b.values) == 0 && !recordsTests:
+	case len(b.values) == 0 && recorded == "":
 		b.Say("No branch is made, because no workload gets a commit.")
 		return b.closeOutdated(ctx)
 	case b.DryRun:
 		b.Say(fmt.Sprintf("No branch is made, because of --dry-run. It would change %s.", count))
 		return nil
-	case !recordsTests && b.isUpToDate(ctx):
+	case recorded == "" && b.isUpToDate(ctx):
 		b.Say(fmt.Sprintf("The pull request stays as it is: it has these values to within %g%%.", b.Noise))
 		_, err := fmt.Fprintln(b.Out, printable.Line(b.earlier.open.Page))
 		return err

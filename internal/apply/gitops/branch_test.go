@@ -13,6 +13,7 @@ import (
 
 func proposalOf(name string, mebibytes int64) trial.Proposal {
 	p := trial.Proposal{Namespace: "shop", Kind: "Deployment", Name: name, Replicas: 1, Made: time.Now()}
+	p.Origin = &trial.Origin{Server: production}
 	p.Saving, p.Currency = new(2.0), "$"
 	for _, setting := range []string{trial.RequestSetting, trial.LimitSetting} {
 		v := trial.ProposedValue{Limit: trial.Limit{Container: "app", Resource: trial.Memory}, Setting: setting}
@@ -118,7 +119,7 @@ func TestRisksComeFirst(t *testing.T) {
 	c := cloneOfThree(t)
 	c.MaxChanges = 2
 	large, raised := proposalOf("api", 100), killed(proposalOf("mail", 2000))
-	large.Saving, raised.Origin = new(9.0), &trial.Origin{Context: "production"}
+	large.Saving, raised.Origin = new(9.0), &trial.Origin{Server: production, Context: "production"}
 	raised.Values[1].Why = "twice the limit of its kill"
 	c.week("1 more workload will follow", proposalOf("web", 200), large, raised)
 	rest := c.out.String()

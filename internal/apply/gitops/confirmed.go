@@ -29,15 +29,20 @@ const confirmedFormat = "Plimsoll-Format: 2"
 // largestConfirmed is in bytes, and has room for 5,000 workloads.
 const largestConfirmed = 4 << 20
 
-func readConfirmed(root string) (memory, error) {
-	path := filepath.Join(root, confirmedFile)
+// readOwnFile returns the text of one of Plimsoll's files at the top of a checkout, or nil if there is no such file.
+func readOwnFile(root, name string) ([]byte, error) {
+	path := filepath.Join(root, name)
 	switch info, err := os.Lstat(path); {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil, nil
 	case err == nil && !info.Mode().IsRegular():
-		return nil, fmt.Errorf("%s has to be a plain file; restore it, or remove it", confirmedFile)
+		return nil, fmt.Errorf("%s has to be a plain file; restore it, or remove it", name)
 	}
-	text, err := input.ReadText(path, nil, largestConfirmed)
+	return input.ReadText(path, nil, largestConfirmed)
+}
+
+func readConfirmed(root string) (memory, error) {
+	text, err := readOwnFile(root, confirmedFile)
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package gitops
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -40,7 +41,7 @@ func TestCheckoutSharesTheRefusalsOfACluster(t *testing.T) {
 			r.Result.Result.Autoscalers = []trial.AutoscalerChange{{Kind: "HorizontalPodAutoscaler", Name: "web"}}
 		}, "autoscalers", "HorizontalPodAutoscaler web must change"},
 		"an old result":              {webManifest, func(r *reports.Run) { r.Started = r.Started.AddDate(0, 0, -31) }, "age", "31 days ago"},
-		"another tag":                {webManifest, func(r *reports.Run) { r.Origin = &trial.Origin{Images: map[string]string{"app": "web:2"}} }, "image", "tested with web:2"},
+		"another tag":                {webManifest, func(r *reports.Run) { r.Origin.Images = map[string]string{"app": "web:2"} }, "image", "tested with web:2"},
 		"resized since":              {strings.ReplaceAll(webManifest, "1000Mi", "2Gi"), nil, "resources", "was 1000Mi when the search began"},
 		"too large a heap":           {webManifest + "\n        args: [-Xmx1g]", nil, "heap", "-Xmx of container app"},
 		"Flux fills in the replicas": {strings.Replace(webManifest, "spec:\n", "spec:\n  replicas: ${REPLICAS}\n", 1), nil, "", ""},
@@ -77,5 +78,35 @@ func TestACheckoutIsToldOfThePodsOwnValues(t *testing.T) {
 	said := strings.Join(strings.Fields(c.said.String()), " ")
 	if !strings.Contains(said, "Pod memory request 1000Mi → the sum of its containers") {
 		t.Error(said)
+	}
+}
+
+func TestAHeapIsFoundWhereverTheCheckoutSetsIt(t *testing.T) {
+	const (
+		heap      = "-Xms1500m -Xmx1500m"
+		configMap = "{apiVersion: v1, kind: ConfigMap, metadata: {name: jvm}, data: {JAVA_OPTS: " + heap + ", MB: '1500'}}"
+		fromKey   = "env: [{name: %s, valueFrom: {%sKeyRef: {name: jvm, key: %s}}}]"
+	)
+	for fields, says := range map[string]string{
+		"env: [{name: JAVA_OPTS, value: " + heap + "}]":                                     "-Xms",
+		"env: [{name: CATALINA_OPTS, value: " + heap + "}]":                                 "-Xms",
+		"env: [{name: ES_JAVA_OPTS, value: " + heap + "}]":                                  "-Xms",
+		"env: [{name: DOTNET_GCHeapHardLimit, value: '0x40000000'}]":                        "GCHeapHardLimit",
+		"envFrom: [{configMapRef: {name: jvm}}]":                                            "-Xms",
+		"envFrom: [{configMapRef: {name: jvm}}]; command: [/opt/java/start.sh]":             "-Xms",
+		"envFrom: [{configMapRef: {name: jvm}}]; command: [sh, -c, java $JAVA_OPTS -jar a]": "-Xms",
+		fmt.Sprintf(fromKey, "JVM_OPTS", "configMap", "JAVA_OPTS"):                          "-Xms",
+		fmt.Sprintf(fromKey, "MB", "configMap", "MB") + "; command: [java, -Xmx$(MB)m]":     "-Xmx",
+		fmt.Sprintf(fromKey, "JAVA_OPTS", "secret", "options"):                              "can't be read",
+	} {
+		c := cloneOf(t)
+		c.write("jvm.yaml", configMap)
+		c.write("web.yaml", webManifest+strings.ReplaceAll("; "+fields, "; ", "\n        "))
+		c.Allow = []string{"cluster"}
+		inStaging := func(r *reports.Run) { r.Origin.Server = "https://staging" }
+		err := Apply(t.Context(), c.Config, []string{reportOf(t, "web", 96, inStaging)})
+		if err == nil || !strings.Contains(err.Error(), says) || !strings.HasSuffix(fault.Message(err), "cluster,heap") {
+			t.Errorf("%s: want a refusal with %q: %v", fields, says, err)
+		}
 	}
 }

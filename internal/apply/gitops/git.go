@@ -102,7 +102,7 @@ func (r repository) tree(ctx context.Context, commit string, files []sources.Fil
 	}
 	for _, f := range files {
 		entry, err := r.git(ctx, nil, "ls-files", "--stage", "--", ":(literal)"+f.Path)
-		if f.Path == confirmedFile { // it may be new
+		if f.Path == confirmedFile || f.Path == bindingsFile { // these may be new
 			entry = "100644"
 		}
 		if entry == "" {

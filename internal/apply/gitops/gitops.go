@@ -32,6 +32,10 @@ type Config struct {
 	Namespace string
 	Allow     []string
 	DryRun    bool
+	// Bind records that the folder is for the cluster and the namespaces of the results, so that its values may fall.
+	// BindCommand is the command that a user types to do so.
+	Bind        bool
+	BindCommand string
 	// DiffFolder is put before each path in the diff of a dry run.
 	DiffFolder string
 
@@ -60,8 +64,11 @@ type Config struct {
 	Out io.Writer
 	Say func(string)
 
-	memory  memory
-	planner *sources.Planner
+	// bindings say what each folder is for, and bound is the edit that records new ones.
+	bindings bindings
+	bound    []sources.File
+	memory   memory
+	planner  *sources.Planner
 	// past is nil unless the edits become commits.
 	past *past
 	// builds returns the paths that the checkout's scripts write with Jsonnet.
@@ -91,25 +98,17 @@ func Apply(ctx context.Context, c Config, paths []string, untested ...trial.Prop
 	}
 	c.Unseen = c.unseenValues(ctx)
 	if !c.PullRequest && c.OneBranch == "" {
-		if c.memory, err = checkout.rememberHead(ctx); err != nil {
-			c.Say("warning: earlier tests and reverts are not known: " + err.Error())
-		}
-		if c.planner, err = sources.NewPlanner(c.Where); err != nil {
-			return err
-		}
-		defer c.planner.Close()
-		c.builds = findJsonnetBuilds(c.Root)
-		problems := append(unread, c.deliverAll(ctx, c.planTogether(ctx, all), c.edit)...)
-		if len(paths) == 1 && len(untested) == 0 { // the user has asked for this one workload
-			return errors.Join(problems...)
-		}
-		return c.failuresAmong(problems)
+		isOne := len(paths) == 1 && len(untested) == 0
+		return c.editAll(ctx, all, unread, isOne)
 	}
 	p, err := newProposer(ctx, c)
 	if err != nil {
 		return err
 	}
 	defer p.close()
+	if err := p.readBindings(all); err != nil {
+		return err
+	}
 	if c.OneBranch == "" {
 		return c.failuresAmong(append(unread, c.deliverAll(ctx, all, p.propose)...))
 	}
@@ -133,6 +132,30 @@ func Apply(ctx context.Context, c Config, paths []string, untested ...trial.Prop
 		err = errors.Join(err, errors.New(howToSkip))
 	}
 	return errors.Join(err, b.finish(ctx))
+}
+
+// editAll changes the files of the checkout. unread are the errors of the reports that could not be read. isOne is true
+// if the user has asked for one workload, so that any reason to leave that workload is an error.
+func (c Config) editAll(ctx context.Context, all []change, unread []error, isOne bool) (err error) {
+	if c.memory, err = (repository{root: c.Root}).rememberHead(ctx); err != nil {
+		c.Say("warning: earlier tests and reverts are not known: " + err.Error())
+	}
+	if c.planner, err = sources.NewPlanner(c.Where); err != nil {
+		return err
+	}
+	defer c.planner.Close()
+	if err := c.readBindings(all); err != nil {
+		return err
+	}
+	c.builds = findJsonnetBuilds(c.Root)
+	problems := c.deliverAll(ctx, c.planTogether(ctx, all), c.edit)
+	if failed := len(problems) - lists.Count(problems, apply.IsLeft); failed == 0 || failed < len(all) {
+		problems = append(problems, c.saveBindings()) // if all have failed, the folder may be the wrong one
+	}
+	if problems = append(unread, problems...); isOne {
+		return errors.Join(problems...)
+	}
+	return c.failuresAmong(problems)
 }
 
 // failuresAmong only tells of the workloads that are left on purpose.
@@ -246,8 +269,8 @@ func (c Config) resultOf(r apply.Result) result {
 	}
 	if tested := r.Report.Origin; tested != nil {
 		want.Images = tested.Images
-		isForTested := !slices.Contains(c.Allow, apply.AllowCluster) && !r.TestedElsewhere(nil)
-		if isForTested {
+		isElsewhere := r.Report.File.Workload.Namespace != "" && r.Report.File.Workload.Namespace != t.Namespace
+		if !isElsewhere && !slices.Contains(c.Allow, apply.AllowCluster) {
 			want.Before, want.DeployedBy, want.Context = r.Report.Goal.Before, tested.DeployedBy, tested.Context
 		}
 	}

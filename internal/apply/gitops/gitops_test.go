@@ -28,6 +28,9 @@ spec:
         image: web:1
         resources: {requests: {memory: 1000Mi}, limits: {memory: 1000Mi}}`
 
+// production is the cluster that the reports have measured, and that the checkout of cloneOf is bound to.
+const production = "https://production"
+
 func must(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
@@ -42,6 +45,7 @@ func reportOf(t *testing.T, name string, mebibytes scenarios.Bytes, changes ...f
 	}
 	r := reports.Run{RunID: "run", Started: time.Now(), Result: &trial.Step{Result: &trial.Result{Verified: true, Settings: settings(mebibytes)}},
 		Goal: trial.Goal{Replicas: 2, Before: settings(1000), Limits: []trial.Searched{{Limit: trial.Limit{Container: "app", Resource: trial.Memory}}}}}
+	r.Origin = &trial.Origin{Server: production}
 	r.File.Workload = scenarios.Workload{Kind: scenarios.Kubernetes, Namespace: "shop", Object: "deploy/" + name, Replicas: 2}
 	for _, change := range changes {
 		change(&r)
@@ -65,6 +69,7 @@ func cloneOf(t *testing.T) *clone {
 	c := &clone{T: t, bare: t.TempDir()}
 	c.Config = Config{Where: render.Where{Path: t.TempDir()}, Remote: "origin", BranchPrefix: "plimsoll", Noise: DefaultNoise, Out: &c.out, Say: func(s string) { c.said.WriteString(s + "\n") }}
 	c.write("web.yaml", webManifest)
+	c.write(bindingsFile, "folders: [{path: ., server: "+production+", namespace: shop}]")
 	for _, line := range []string{"init -q --bare -b main " + c.bare, "init -q -b main", "config user.name Test", "config user.email test@example.com",
 		"remote add origin " + c.bare, "add .", "commit -qm first", "push -q origin main"} {
 		c.git(line)

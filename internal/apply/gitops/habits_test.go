@@ -76,7 +76,7 @@ func TestARaiseByHandStaysForFourWeeks(t *testing.T) {
 func TestUntestedValuesFitAnyTag(t *testing.T) {
 	c := cloneOfThree(t)
 	p := proposalOf("web", 200)
-	p.Origin = &trial.Origin{Images: map[string]string{"app": "web:1.8.3"}}
+	p.Origin.Images = map[string]string{"app": "web:1.8.3"}
 	c.week("of 1 workload", p)
 }
 
@@ -147,7 +147,7 @@ func TestClosingDeclinesNoRaiseOfMemory(t *testing.T) {
 	host := c.on(forge.GitHub)
 	raise := killed(proposalOf("mail", 2000))
 	raise.LastKill = time.Now().Add(-day)
-	raise.Origin = &trial.Origin{Context: "arn:aws:eks:eu-west-1:1:cluster/prod"}
+	raise.Origin.Context = "arn:aws:eks:eu-west-1:1:cluster/prod"
 	c.week("Opened", proposalOf("api", 200), raise)
 	host.Close(1)
 	c.week("Opened", proposalOf("api", 200), raise)

@@ -56,7 +56,8 @@ func (c *clone) testOfChart(release trial.Release, values ...string) []string {
 	c.git("commit -qm chart")
 	release.Manifests = filepath.Join(c.Path, "chart")
 	release.HelmRelease = "web"
-	release.New = true
+	release.Deployed = true
+	c.Bind = true
 	for _, name := range values {
 		release.Values = append(release.Values, filepath.Join(c.Path, name))
 	}

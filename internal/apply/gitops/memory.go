@@ -53,6 +53,17 @@ func errorOf(all []objection) error {
 	return errors.Join(reasons...)
 }
 
+// fallsElsewhere returns the objection to a value that would fall in a folder which the result may only raise. Tested
+// values never do, because ForProduction has taken those out.
+func (r result) fallsElsewhere(next record, now trial.Settings) *objection {
+	why := r.WhyOnlyRaises()
+	if why == nil || !r.Falls(next.Limit, next.setting, now, true) {
+		return nil
+	}
+	remedy := fault.Remedy{Text: strings.TrimPrefix(fault.Message(why), why.Error())}
+	return &objection{next.slot, why.Error(), remedy}
+}
+
 // declined is nil unless the team has said no to about the same value. allowed are the words of --allow.
 func (m memory) declined(next record, allowed []string) *objection {
 	last, found := lists.Find(m.latest(next.slot), next.repeats)
@@ -105,8 +116,8 @@ func (r record) undoes(test record) bool {
 func near(a, b int64, percent float64) bool { return 100*math.Abs(float64(b-a)) <= percent*float64(a) }
 
 // heed returns the result without the values that go against a decision, and says in its field held why they stay. It
-// fails with apply.Left if nothing remains.
-func (c Config) heed(ctx context.Context, r result) (result, error) {
+// fails with apply.Left if nothing remains. now is what the checkout has.
+func (c Config) heed(ctx context.Context, r result, now trial.Settings) (result, error) {
 	inFile, err := readConfirmed(c.planner.Root())
 	if err != nil {
 		return r, fault.BadInput(err)
@@ -120,8 +131,8 @@ func (c Config) heed(ctx context.Context, r result) (result, error) {
 		if next.from == next.to {
 			continue
 		}
-		why := cmp.Or(inCommits.declined(next, c.Allow), inCommits.belowTest(next, c.Allow, c.Noise),
-			inFile.belowTest(next, c.Allow, c.Noise))
+		why := cmp.Or(r.fallsElsewhere(next, now), inCommits.declined(next, c.Allow),
+			inCommits.belowTest(next, c.Allow, c.Noise), inFile.belowTest(next, c.Allow, c.Noise))
 		if why == nil {
 			why = c.tooEarly(ctx, r, next, inCommits)
 		}

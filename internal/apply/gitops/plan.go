@@ -38,7 +38,7 @@ func (c Config) planAsDecided(ctx context.Context, r *result) (sources.Edit, err
 	if err := r.checkOwners(e); err != nil {
 		return e, err
 	}
-	heeded, err := c.heed(ctx, *r)
+	heeded, err := c.heed(ctx, *r, settingsBefore(e))
 	if err != nil || heeded.held == nil {
 		return e, err
 	}

@@ -146,6 +146,7 @@ func (p *proposer) propose(ctx context.Context, r change) error {
 		return err
 	}
 	place := printable.Line(e.Place + " on " + p.Base)
+	e.Files = append(e.Files, p.bound...)
 	tree, err := p.repository.tree(ctx, p.commit, e.Files)
 	if err != nil {
 		return err

@@ -61,22 +61,20 @@ type findEdit func(context.Context, sources.Want) (sources.Edit, error)
 func (c Config) forProduction(r *result, find findEdit) findEdit {
 	return func(ctx context.Context, want sources.Want) (sources.Edit, error) {
 		e, err := find(ctx, want)
-		if err != nil {
+		if err != nil || len(e.Files) == 0 {
 			return e, err
 		}
 		s, _ := snapshotOf(e.Rendered) // fit reports what can't be read
-		limited, err := r.ForProduction(s, settingsBefore(e))
+		limited, err := r.ForProduction(s, settingsBefore(e), c.checkBound(*r, e))
 		if err != nil {
 			return e, err
 		}
 		isChanged := limited.Report.Result != r.Report.Result
+		held := r.held
 		*r = c.resultOf(limited)
+		r.held = held
 		if isChanged {
 			return find(ctx, r.want)
-		}
-		if r.LowersAsNew(settingsBefore(e)) {
-			e.Warnings = append(e.Warnings, "the test found no earlier version, so values fall as for a new service; "+
-				"if production runs one, tune again with --prometheus-url or --raise-only")
 		}
 		return e, nil
 	}

@@ -15,7 +15,7 @@ func ofRelease(release trial.Release) func(*reports.Run) {
 	return func(r *reports.Run) {
 		release.Replaced = map[string]string{"app": "web:1"}
 		r.Goal.Release = &release
-		r.Origin = &trial.Origin{Images: map[string]string{"app": "web:2"}}
+		r.Origin.Images = map[string]string{"app": "web:2"}
 	}
 }
 
@@ -41,10 +41,26 @@ func TestValuesOfAReleaseGoBackIntoItsManifests(t *testing.T) {
 func TestValuesGoToTheNamespaceOfTheManifests(t *testing.T) {
 	c := cloneOf(t)
 	c.write("web.yaml", strings.Replace(webManifest, "{name: web}", "{name: web, namespace: prod}", 1))
-	release := ofRelease(trial.Release{Manifests: c.Path, Namespace: "prod", New: true})
+	release := ofRelease(trial.Release{Manifests: c.Path, Namespace: "prod", ProductionHistory: true})
+	c.Bind = true
 	must(t, Apply(t.Context(), c.Config, []string{reportOf(t, "web", 96, release)}))
-	if diff := c.git("diff"); !strings.Contains(diff, "96Mi") ||
-		!strings.Contains(c.said.String(), "as for a new service") {
+	if diff := c.git("diff"); !strings.Contains(diff, "96Mi") || !strings.Contains(diff, "namespace: prod\n") {
 		t.Errorf("apply said:\n%s\nand changed:\n%s", c.said.String(), diff)
+	}
+}
+
+func TestAnEmptyNamespaceGivesOnlyFirstValues(t *testing.T) {
+	c := cloneOf(t)
+	c.Bind = true
+	report := []string{reportOf(t, "web", 96, ofRelease(trial.Release{Manifests: c.Path, New: true}))}
+	if err := Apply(t.Context(), c.Config, report); err == nil || !strings.Contains(err.Error(), "only raises values") {
+		t.Errorf("lower values got the error %v", err)
+	}
+	c.git("diff --exit-code")
+	withoutValues, _, _ := strings.Cut(webManifest, "        resources:")
+	c.write("web.yaml", withoutValues)
+	must(t, Apply(t.Context(), c.Config, report))
+	if diff := c.git("diff"); strings.Count(diff, "96Mi") != 2 {
+		t.Errorf("want a first request and a first limit:\n%s", diff)
 	}
 }

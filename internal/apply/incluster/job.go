@@ -37,6 +37,13 @@ func (a *applying) writeJob(ctx context.Context) error {
 	if by := kubernetes.ManagedBy(&o); by != "" {
 		return fmt.Errorf("%s manages %s; tune that, or write the values to Git: plimsoll apply --to CHECKOUT", by, t)
 	}
+	s, err := snapshot.OfJob(ctx, a.client, o.Unstructured)
+	if err == nil {
+		err = a.limitTo(s, o)
+	}
+	if err != nil {
+		return err
+	}
 	e := objects.NewEdit(o.Object)
 	changes, err := applied(o, e, a.result.Settings, a.result.Report.Goal)
 	if err != nil {
@@ -45,10 +52,6 @@ func (a *applying) writeJob(ctx context.Context) error {
 	if len(changes) == 0 {
 		a.Say(fmt.Sprintf("%s already has these requests and limits", t))
 		return nil
-	}
-	s, err := snapshot.OfJob(ctx, a.client, o.Unstructured)
-	if err != nil {
-		return err
 	}
 	change := a.newJob(objects.Of(e.Object))
 	if t.Name == "CronJob" {

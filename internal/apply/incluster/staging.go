@@ -6,35 +6,40 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/snapshot"
-	"github.com/plimsoll/plimsoll/trial"
 )
 
-// forProduction takes out of the result what a test in another namespace or cluster may not lower. It also refuses a
-// workload that only the tested manifests have.
+// forProduction takes out of the result what it may not lower in this cluster. It also refuses a workload that only
+// the tested manifests have.
 func (a *applying) forProduction(ctx context.Context) error {
 	t := a.result.Target
-	isRelease := a.result.Report.Goal.Release != nil
-	if !isRelease && !a.result.TestedElsewhere(&trial.Origin{Server: a.client.Server}) {
-		return nil
-	}
 	o, err := t.Store(a.client).Read(ctx, t.Object)
-	if isRelease && apierrors.IsNotFound(err) {
+	if a.result.Report.Goal.Release != nil && apierrors.IsNotFound(err) {
 		return fault.BadInput(fmt.Errorf("%s is not deployed in namespace %s; write the values into its manifests: %s",
 			t, t.Namespace, a.toGit().Command))
+	}
+	if err == nil {
+		err = a.client.FollowRef(ctx, &o.Unstructured)
 	}
 	if err != nil {
 		return fmt.Errorf("read %s in namespace %s: %w", t, t.Namespace, err)
 	}
-	template, err := o.Template()
-	if err != nil { // another object has the Pod template, and Fit refuses a result from elsewhere
-		return nil //nolint:nilerr // see above
-	}
-	s, err := snapshot.Read(ctx, a.client, t.Namespace, t.String())
+	s, err := snapshot.ReadAsDeployed(ctx, a.client, o.Unstructured, nil)
 	if err != nil {
 		return err
 	}
-	a.result, err = a.result.ForProduction(s, settingsOf(template.Spec))
+	return a.limitTo(s, o)
+}
+
+// limitTo takes out of the result what it may not lower in the object o, whose snapshot is s.
+func (a *applying) limitTo(s autoscaling.Snapshot, o objects.Object) error {
+	template, err := o.Template()
+	if err != nil || a.result.Untested() != nil { // Fit refuses untested values from elsewhere as a whole
+		return err
+	}
+	a.result, err = a.result.ForProduction(s, settingsOf(template.Spec), a.result.CheckMeasured(*s.Origin))
 	return err
 }

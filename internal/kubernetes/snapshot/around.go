@@ -39,7 +39,7 @@ func ReadAround(ctx context.Context, c *kubernetes.Client, namespace string) Aro
 }
 
 // Of is the snapshot of the workload w, of whose Pods it has only pod. That may be nil.
-func (a Around) Of(w unstructured.Unstructured, pod *corev1.Pod, read deployed.ConfigMaps,
+func (a Around) Of(w unstructured.Unstructured, pod *corev1.Pod, namespaceUID string, read deployed.ConfigMaps,
 ) (autoscaling.Snapshot, error) {
 	objects := a.index.around(w)
 	if pod != nil {
@@ -52,6 +52,6 @@ func (a Around) Of(w unstructured.Unstructured, pod *corev1.Pod, read deployed.C
 	}
 	s, err := build(w, objects, read)
 	s.Unread = a.Unread
-	setOrigin(&s, a.client, w)
+	setOrigin(&s, a.client, w, namespaceUID)
 	return s, err
 }

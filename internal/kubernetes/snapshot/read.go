@@ -9,6 +9,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -77,7 +78,7 @@ func ReadAsDeployed(ctx context.Context, c *kubernetes.Client, w unstructured.Un
 	if err != nil {
 		return s, err
 	}
-	setOrigin(&s, c, w)
+	setOrigin(&s, c, w, namespaceUID(ctx, c, namespace))
 	keep(&s.Workload, c.Keeper(ctx, w))
 	version, err := c.Discovery.ServerVersion()
 	if err == nil {
@@ -111,12 +112,23 @@ func list(ctx context.Context, c *kubernetes.Client, resource schema.GroupVersio
 // OfJob has only the workload and its origin: the rules on autoscalers are for services.
 func OfJob(ctx context.Context, c *kubernetes.Client, job unstructured.Unstructured) (autoscaling.Snapshot, error) {
 	s, err := build(job, nil, deployed.ConfigMapsIn(ctx, c, job.GetNamespace(), nil))
-	setOrigin(&s, c, job)
+	setOrigin(&s, c, job, namespaceUID(ctx, c, job.GetNamespace()))
 	return s, err
 }
 
-func setOrigin(s *autoscaling.Snapshot, c *kubernetes.Client, w unstructured.Unstructured) {
+// namespaceUID returns the UID of a namespace, or "" if that namespace can't be read.
+func namespaceUID(ctx context.Context, c *kubernetes.Client, name string) string {
+	namespaces := c.Dynamic.Resource(schema.GroupVersionResource{Version: "v1", Resource: "namespaces"})
+	namespace, err := namespaces.Get(ctx, name, metav1.GetOptions{})
+	if err != nil {
+		return ""
+	}
+	return string(namespace.GetUID())
+}
+
+func setOrigin(s *autoscaling.Snapshot, c *kubernetes.Client, w unstructured.Unstructured, namespaceUID string) {
 	s.Origin = &trial.Origin{Server: c.Server, Context: c.Context.Name, UID: string(w.GetUID()), Images: map[string]string{}}
+	s.Origin.NamespaceUID = namespaceUID
 	s.Origin.DeployedBy = (*trial.Deployer)(kubernetes.MarksOf(&w))
 	for _, container := range s.Workload.Containers {
 		s.Origin.Images[container.Name] = container.Image

@@ -83,6 +83,7 @@ func TestTuneEndsAsPullRequest(t *testing.T) {
 	r := reports.Run{RunID: "run", Started: time.Now(), Result: &trial.Step{Result: &trial.Result{Verified: true, Settings: settings(200)}},
 		Goal: trial.Goal{Replicas: 1, Before: settings(1000), Limits: []trial.Searched{{Limit: trial.Limit{Container: "app", Resource: trial.Memory}}}}}
 	r.File.Workload = scenarios.Workload{Kind: scenarios.Kubernetes, Namespace: "shop", Object: "deploy/web", Replicas: 1}
+	r.Origin = &trial.Origin{Server: "https://10.96.0.1:443", NamespaceUID: "1"}
 	var report strings.Builder
 	must(t, reports.JSON(&report, r))
 	p := Pod{Shared: t.TempDir(), LookupEnv: os.LookupEnv, Log: event.All()}
@@ -96,6 +97,14 @@ func TestTuneEndsAsPullRequest(t *testing.T) {
 	}
 	if got := outcome("/shop/none.git"); !strings.HasPrefix(got, "not opened: git clone") {
 		t.Error(got)
+	}
+	if got := outcome(forge.Repository); !strings.HasSuffix(got, "--to . --bind") || len(host.Pulls()) > 0 {
+		t.Fatal("a folder that is not bound:", got)
+	}
+	const bound = "folders: [{path: ., server: 'https://production', namespace: shop, uid: '1'}]"
+	must(t, os.WriteFile(filepath.Join(work, ".plimsoll-folders"), []byte(bound), 0o600))
+	for _, line := range []string{"add .", "commit -qm bound", "push -q " + bare + " main"} {
+		git(line)
 	}
 	if got := outcome(forge.Repository); !strings.HasPrefix(got, "http") || len(host.Pulls()) != 1 {
 		t.Fatal(got, host.Pulls())

@@ -14,6 +14,8 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops"
 	"github.com/plimsoll/plimsoll/internal/display/redact"
+	"github.com/plimsoll/plimsoll/internal/display/shell"
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/operator/api"
 	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/internal/store/reportdir"
@@ -30,7 +32,12 @@ func (p *Pod) Propose(ctx context.Context) error {
 	}
 	outcome, err := p.propose(ctx, report)
 	if err != nil {
-		outcome = "not opened: " + err.Error()
+		outcome = "not opened: " + fault.MessageWith(err, func(r fault.Remedy) string {
+			if r.Flag != "--bind" { // a LoadTest has no flags, but anybody can bind the folder in a checkout
+				return ""
+			}
+			return r.Text
+		})
 	}
 	var tokens []string
 	for _, name := range []string{"GITHUB_TOKEN", "GH_TOKEN", "GITLAB_TOKEN"} {
@@ -69,7 +76,8 @@ func (p *Pod) propose(ctx context.Context, report string) (string, error) {
 	var address strings.Builder
 	var said string
 	err = gitops.Apply(ctx, gitops.Config{Where: where, PullRequest: true, Remote: "origin", Base: to.Base, BranchPrefix: "plimsoll",
-		Noise: gitops.DefaultNoise, LookupEnv: p.LookupEnv, Out: &address, Say: func(text string) { said = text; p.Log.Notice(text) }}, []string{report})
+		BindCommand: "plimsoll apply report.json --to " + shell.Word(cmp.Or(to.Path, ".")) + " --bind",
+		Noise:       gitops.DefaultNoise, LookupEnv: p.LookupEnv, Out: &address, Say: func(text string) { said = text; p.Log.Notice(text) }}, []string{report})
 	return cmp.Or(strings.TrimSpace(address.String()), said), err
 }
 

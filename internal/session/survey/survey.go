@@ -212,7 +212,7 @@ func (s *Survey) withHistories(ctx context.Context, from Sources) ([]workload, e
 		serving := listed.Serving()
 		t, w := serving.Original(), workload{Listed: listed, from: from, configMaps: listed.ConfigMaps(ctx)}
 		w.scanned = cmp.Or(scanned[nameOf(t)], &ranking.Workload{})
-		w.around, w.unread = s.around.Of(w.Tested(), serving.NewestPod(), w.configMaps)
+		w.around, w.unread = s.around.Of(w.Tested(), serving.NewestPod(), s.namespaces[t.Namespace].UID, w.configMaps)
 		w.decision, w.mistake = w.Decision(s.namespaces[t.Namespace])
 		w.running = RunningOf(t, serving.Pods, len(w.around.HPAs)+len(w.around.ScaledObjects) > 0)
 		return w

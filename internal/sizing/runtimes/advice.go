@@ -38,7 +38,12 @@ func Advise(c trial.ContainerSettings, env map[string]string, command []string) 
 // Overflowing returns the advice on settings with which a runtime may outgrow the memory limit.
 func Overflowing(c trial.ContainerSettings, env map[string]string, command []string) []trial.RuntimeAdvice {
 	c.CPULimit = 0 // no advice on threads
-	return slices.DeleteFunc(Advise(c, env, command), func(a trial.RuntimeAdvice) bool {
+	all := Advise(c, env, command)
+	if h, _ := (Program{Env: env}).dotnetHeap(); c.MemoryLimit > 0 && h.Most > c.MemoryLimit {
+		all = append(all, trial.RuntimeAdvice{Container: c.Container, Setting: "GCHeapHardLimit", Now: h.Most.String(),
+			Why: "the heap may outgrow the memory limit of " + c.MemoryLimit.String()})
+	}
+	return slices.DeleteFunc(all, func(a trial.RuntimeAdvice) bool {
 		bytes, ok := goSize(a.Now)
 		return a.Setting == "GOMEMLIMIT" && ok && bytes < 0.5*float64(c.MemoryLimit)
 	})

@@ -52,6 +52,7 @@ var formats = []struct{ what, key, folder, name string }{
 		"internal/workload/kube", "recordVersion"},
 	{"The annotation `plimsoll.dev/confirmed`", "format: ", "internal/owners", "confirmedFormat"},
 	{"`.plimsoll-confirmed`, which may also lack that line", "", "internal/apply/gitops", "confirmedFormat"},
+	{"`.plimsoll-folders`", "version: ", "internal/apply/gitops", "bindingsVersion"},
 	{"The trailers `Plimsoll-Place`, `Plimsoll-Tree`, `Plimsoll-Patch`, `Plimsoll-Workload` and `Plimsoll-Value` " +
 		"in the commits of `apply`", "", "internal/apply/gitops", "rootsTrailer"},
 	{"LoadTest and LoadTestRun", "", "internal/operator/api", "Version.Version"},

@@ -40,7 +40,7 @@ var limits = []struct{ what, folder, name, unit string }{
 	{"A small manifest with its YAML aliases written out", "internal/kubernetes/manifest", "maxAliased", ""},
 	{"Nesting in a file that `apply --to` needs", yamlEditFolder, "mostLevels", "levels"},
 	{"A file that `apply --to` needs, with its YAML aliases written out", yamlEditFolder, "mostValues", "values"},
-	{"`.plimsoll-confirmed`", "internal/apply/gitops", "largestConfirmed", ""},
+	{"`.plimsoll-confirmed` and `.plimsoll-folders`", "internal/apply/gitops", "largestConfirmed", ""},
 	{"A Compose file, `.env`, `env_file` or seccomp profile", inputFolder, "MaxScenarioFile", ""},
 	{"What one Compose run starts", "internal/workload/container/compose", "mostServices", "services"},
 	{"A folder that is copied for a container", "internal/workload/container", "mostCopied", ""},

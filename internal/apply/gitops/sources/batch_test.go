@@ -56,6 +56,7 @@ func compareWithDraft(t *testing.T, want Want, where render.Where, planned Edit)
 		t.Log("no draft:", err)
 		return
 	}
+	e.ConfigMap, planned.ConfigMap = nil, nil // functions are never equal
 	if e.draft, e.Rendered, planned.Rendered = nil, nil, nil; !reflect.DeepEqual(e, planned) {
 		t.Errorf("the draft, for %d roots:\n%s\nthe plan, for %d:\n%s", e.Roots, e.Diff(), planned.Roots, planned.Diff())
 	}

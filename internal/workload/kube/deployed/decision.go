@@ -18,6 +18,8 @@ import (
 // Namespace holds the annotations and labels that owners have put on a namespace.
 type Namespace struct {
 	owners.Place
+	// UID is empty if the namespace could not be read.
+	UID string
 	// Forbidden is true if the user may not read the namespace.
 	Forbidden bool
 }
@@ -35,7 +37,7 @@ func ReadNamespace(ctx context.Context, c *kubernetes.Client, name string) (Name
 	case err != nil:
 		return Namespace{}, fmt.Errorf("read the annotations of namespace %s: %w", name, err)
 	}
-	return Namespace{Place: placeOf("namespace "+name, n)}, nil
+	return Namespace{Place: placeOf("namespace "+name, n), UID: string(n.UID)}, nil
 }
 
 // placeOf returns the annotations and labels of o, under the name by which messages refer to o.
