@@ -164,10 +164,14 @@ func followWeekly(t *testing.T, r *reader, page string) {
 		"HTTP_PROXY="+team.history, "PROMETHEUS=http://prometheus.example.com")
 	r.mustType(t, `git clone -q "$MANIFESTS" .`, env, 0)
 	r.record(t, page, r.succeeding(t, env))
+	// The page's command would also take this week's values, and leave none for the pipeline.
+	must(t, os.WriteFile(filepath.Join(r.dir, ".plimsoll-folders"), []byte(team.cluster.Binding(t, ".", "apps")), 0o600))
+	r.mustType(t, "git add .plimsoll-folders && git -c user.name=a -c user.email=a@example.com commit -qm bound && "+
+		"git push -q origin HEAD:main", env, 0)
 
 	pipeline, err := os.ReadFile(filepath.Join(r.dir, ".github/workflows/sizes.yml"))
 	must(t, err)
-	secret, err := os.ReadFile(filepath.Join(r.dir, "weekly.kubeconfig"))
+	secret, err := os.ReadFile(filepath.Join(r.dir, ".git/weekly.kubeconfig"))
 	must(t, err)
 	code, printed := team.forge.RunWeekly(t, pipeline, string(secret))
 	t.Log(printed)

@@ -184,3 +184,10 @@ func (c *Cluster) AwaitMetrics(t *testing.T, namespace string) {
 		return err == nil && strings.Contains(string(text), `"usage"`)
 	})
 }
+
+// Binding returns the text of .plimsoll-folders that binds the folder at path to a namespace of the cluster.
+func (c *Cluster) Binding(t *testing.T, path, namespace string) string {
+	t.Helper()
+	uid := c.Kubectl(t, "get", "namespace", namespace, "-o", "jsonpath={.metadata.uid}")
+	return fmt.Sprintf("folders: [{path: %s, namespace: %s, uid: %s}]\n", path, namespace, uid)
+}

@@ -158,9 +158,21 @@ func (s site) commitShop() {
 	s.commit()
 }
 
+// bind writes the file that binds the checkout to all namespaces of the cluster.
+func (s site) bind() {
+	namespaces, err := s.clients.CoreV1().Namespaces().List(s.t.Context(), meta.ListOptions{})
+	must(s.t, err)
+	text := []byte("folders:\n")
+	for _, n := range namespaces.Items {
+		text = fmt.Appendf(text, "- {path: ., namespace: %s, uid: %s}\n", n.Name, n.UID)
+	}
+	must(s.t, os.WriteFile(filepath.Join(s.dir, ".plimsoll-folders"), text, 0o600))
+}
+
 func (s site) commit() {
+	s.bind()
 	for _, line := range []string{"init -q -b main", "config user.name Test", "config user.email test@example.com",
-		"add shop.yaml", "commit -qm first"} {
+		"add shop.yaml .plimsoll-folders", "commit -qm first"} {
 		s.git(line)
 	}
 }

@@ -90,6 +90,9 @@ func (s *site) cloneOf(kind forge.Kind, history string, workloads []workload) *f
 		must(s.t, command.Run())
 		s.git("reset -q --hard main")
 	}
+	s.bind() // each week has a new cluster
+	s.git("add .plimsoll-folders")
+	s.git("commit -qm bound")
 	s.git("push -q origin main")
 	return host
 }

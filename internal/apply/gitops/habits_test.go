@@ -47,6 +47,8 @@ func TestADecisionStaysInItsCluster(t *testing.T) {
 	c := cloneOfThree(t)
 	c.run("rm -q web.yaml")
 	c.commitFiles("staging/web.yaml", webManifest, "prod/web.yaml", webManifest)
+	const bound = ", server: " + production + ", namespace: shop}"
+	c.commitFiles(bindingsFile, "folders: [{path: staging"+bound+", {path: prod"+bound+"]")
 	top := c.Path
 	c.Path = filepath.Join(top, "staging")
 	c.week("of 1 workload", proposalOf("web", 200))

@@ -68,9 +68,12 @@ func TestEveryLimitThatIsCalledTestedHasPassedATrial(t *testing.T) {
 		c.Allow = []string{apply.AllowResources}
 		c.Namespace = oneOf(random, "", "production")
 		c.OneBranch = oneOf(random, "", fmt.Sprint("sizes-", seed))
-		report := reportOf(t, "web", 0, func(r *reports.Run) { *r = run })
+		report := reportOf(t, "web", 0, func(r *reports.Run) {
+			run.Origin = r.Origin
+			*r = run
+		})
 		err := Apply(t.Context(), c.Config, []string{report})
-		if err != nil && !apply.IsLeft(err) && !strings.Contains(err.Error(), "none is too low") {
+		if err != nil && !apply.IsLeft(err) && !strings.Contains(err.Error(), "no value is too low") {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
 		check("the message of apply", inChanges, c.said.String())

@@ -65,6 +65,8 @@ func (s site) found(t *testing.T, memory scenarios.Bytes, change func(*reports.R
 		Goal:   trial.Goal{Limits: []trial.Searched{{Limit: trial.Limit{Container: "app", Resource: trial.CPU}}, {Limit: trial.Limit{Container: "app", Resource: trial.Memory}}}},
 		Result: &trial.Step{Result: &trial.Result{Outcome: trial.Derived, Verified: true, Settings: settings}},
 	}
+	uid := s.Kubectl(t, "-n", s.ns, "get", s.object, "-o", "jsonpath={.metadata.uid}")
+	r.Origin = &trial.Origin{Server: "https://tunnel", UID: uid}
 	change(&r)
 	var text bytes.Buffer
 	if err := errors.Join(reports.JSON(&text, r), os.WriteFile(filepath.Join(s.dir, "found.json"), text.Bytes(), 0o600)); err != nil {

@@ -54,7 +54,7 @@ func TestArgoCD(t *testing.T) {
 		t.Errorf("the Application was %v", seen)
 	}
 
-	s.script(t, built.Program(t, "cmd/plimsoll")+" apply --to deploy && cd deploy && "+push)
+	s.script(t, built.Program(t, "cmd/plimsoll")+" apply --to deploy --bind && cd deploy && "+push)
 	s.Kubectl(t, "-n", argo, "annotate", "applications/shop", "argocd.argoproj.io/refresh=normal")
 	synced(limit.String())
 

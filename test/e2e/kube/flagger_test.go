@@ -52,7 +52,8 @@ func TestLongCanary(t *testing.T) {
 
 	run(0, "at its peak in 8 days, a Pod used 40Mi", "scan", "-l", "team=shop", metrics)
 	m.writeAll(t, map[string]string{"deploy/web.yaml": web})
-	run(0, "350m → 30m", "apply", "plimsoll-report/scan/latest", "--to", "deploy", "--allow", "untested")
+	run(0, "350m → 30m", "apply", "plimsoll-report/scan/latest", "--to", "deploy", "--allow", "untested",
+		"--bind")
 	m.Kubectl(t, "-n", m.ns, "patch", "deploy/web", "--patch-file", filepath.Join(m.dir, "deploy/web.yaml"))
 	await("Succeeded")
 	if got := m.Kubectl(t, "-n", m.ns, "get", "deploy/web-primary", "-o", "jsonpath={..requests.cpu}"); got != "30m" {

@@ -79,7 +79,7 @@ func TestANamespaceIsTunedWithoutFiles(t *testing.T) {
 		"add api.yaml", "commit -qm first"} {
 		s.inFolder(t, "git", strings.Fields(line)...)
 	}
-	s.inFolder(t, built.Program(t, "cmd/plimsoll"), "apply", "--to", ".", "--branch", "new")
+	s.inFolder(t, built.Program(t, "cmd/plimsoll"), "apply", "--to", ".", "--branch", "new", "--bind")
 	want := fmt.Sprintf("requests: {cpu: %dm,", f.Rows[0].Values.Settings()[0].CPURequest)
 	if edited := s.inFolder(t, "git", "show", "new:api.yaml"); !strings.Contains(edited, want) {
 		t.Errorf("the branch lacks %q:\n%s", want, edited)

@@ -223,6 +223,7 @@ func (s site) publish(t *testing.T) (bare string) {
 // propose lets the report become pull requests, twice, and fails unless each workload has one.
 func (s site) propose(t *testing.T, f reports.Fleet) {
 	t.Helper()
+	s.writeAll(t, map[string]string{".plimsoll-folders": s.Binding(t, ".", s.ns)})
 	bare := s.publish(t)
 	host := forge.Start(t, forge.GitHub, bare)
 	for _, named := range [][]string{{fleetReport}, nil} { // the latest tune is the same

@@ -82,7 +82,8 @@ func TestJobTunedThenApplied(t *testing.T) {
 			if peak == nil || *peak < 55*scenarios.MiB || limit < 64*scenarios.MiB || limit > 128*scenarios.MiB {
 				t.Errorf("limit %v after %s", limit, brief(r))
 			}
-			toGit := exec.CommandContext(t.Context(), built.Program(t, "cmd/plimsoll"), "apply", "--to", "git", "--dry-run")
+			toGit := exec.CommandContext(t.Context(), built.Program(t, "cmd/plimsoll"), "apply", "--to", "git",
+				"--bind", "--dry-run")
 			toGit.Dir = s.dir
 			if out, err := toGit.CombinedOutput(); err != nil || !strings.Contains(string(out), "limits: {memory: "+limit.String()) {
 				t.Errorf("apply --to: %v\n%s", err, out)

@@ -71,6 +71,7 @@ func newTeam(t *testing.T, kind forge.Kind) team {
 		const generous = " {requests: {cpu: 350m, memory: 64Mi}, limits: {memory: 128Mi}}"
 		s.writeAll(t, map[string]string{"deploy/" + name + ".yaml": shopService(name, "shop", generous)})
 	}
+	s.writeAll(t, map[string]string{"deploy/.plimsoll-folders": s.Binding(t, ".", s.ns)})
 	s.script(t, "git init --bare -b main remote.git")
 	s.deployByArgoCD(t, m.argo)
 	m.push(`git init -b main && git remote add origin ../remote.git && git config user.name Test &&

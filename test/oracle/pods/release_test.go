@@ -131,7 +131,7 @@ func (n newService) tuneAndWriteBack(p *proof) {
 	var tuned result
 	inLane(func() { tuned = p.succeed(dir, args...) })
 	must(p.t, tuned.readReport(dir))
-	p.shell(dir, p.program+" apply --to "+n.layout.folder)
+	p.shell(dir, p.program+" apply --allow cluster --to "+n.layout.folder) // its manifests have guessed values
 	tuned.save(p.t, dir)
 }
 
