@@ -79,7 +79,7 @@ func writeBack(r Run) document.Step {
 	switch {
 	case !lowersAValue(r):
 	case release.MayLower():
-		step.Text += "; to lower them, it asks once which cluster they are for"
+		step.Text += "; values fall only if the folder is bound to this cluster"
 	case raisesAValue(r):
 		step.Text = "raises values there; without production's history, only --allow cluster lowers them"
 	default:

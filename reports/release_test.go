@@ -11,7 +11,7 @@ import (
 func TestAReleaseSuggestsApplyOnlyIfApplyWouldWrite(t *testing.T) {
 	for today, suggestsApply := range map[scenarios.Bytes]bool{scenarios.MiB: true, 64 * scenarios.GiB: false} {
 		r := healthyRun()
-		r.Goal.Release = &trial.Release{Manifests: "k8s", Deployed: true}
+		r.Goal.Release = &trial.Release{Manifests: "k8s", New: true}
 		for i := range r.Goal.Before {
 			r.Goal.Before[i].Resources = scenarios.Resources{CPURequest: 64000, MemoryRequest: today}
 		}

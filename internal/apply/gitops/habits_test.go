@@ -59,6 +59,7 @@ func TestADecisionStaysInItsCluster(t *testing.T) {
 	c.Path = top
 	c.run("mv prod production", "commit -qm move")
 	c.Path = filepath.Join(top, "production")
+	c.Bind = true
 	c.week("of 1 workload", proposalOf("web", 300)) // the branch of the folder that is gone is replaced
 }
 
