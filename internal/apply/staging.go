@@ -27,10 +27,10 @@ func (r Result) Falls(l trial.Limit, setting string, now trial.Settings, inCheck
 	return !requestRises && r.Settings.Request(l) != now.Request(l)
 }
 
-// ForProduction returns r as it may be applied to the workload of s, whose containers have now. unmeasured is nil if the
-// result has measured that workload. A test of another workload shows what a version needs at least, but not what
+// ForProduction returns r as it may be applied to the workload of s, whose containers have now. unmeasured is nil if
+// the result has measured that workload. A test of another workload shows what a version needs at least, but not what
 // production's users and data add. So a value of the result is then taken only if it is higher, and the workload keeps
-// its other values. The error says that nothing is left to apply.
+// its other values. The error says that nothing is left to apply. Untested values are left to the caller.
 func (r Result) ForProduction(s autoscaling.Snapshot, now trial.Settings, unmeasured error) (Result, error) {
 	r.unmeasured = unmeasured
 	if r.WhyOnlyRaises() == nil {

@@ -165,7 +165,8 @@ func followWeekly(t *testing.T, r *reader, page string) {
 	r.mustType(t, `git clone -q "$MANIFESTS" .`, env, 0)
 	r.record(t, page, r.succeeding(t, env))
 	// The page's command would also take this week's values, and leave none for the pipeline.
-	must(t, os.WriteFile(filepath.Join(r.dir, ".plimsoll-folders"), []byte(team.cluster.Binding(t, ".", "apps")), 0o600))
+	binding := team.cluster.Binding(t, ".", "apps")
+	must(t, os.WriteFile(filepath.Join(r.dir, ".plimsoll-folders"), []byte(binding), 0o600))
 	r.mustType(t, "git add .plimsoll-folders && git -c user.name=a -c user.email=a@example.com commit -qm bound && "+
 		"git push -q origin HEAD:main", env, 0)
 

@@ -19,7 +19,7 @@ import (
 const bindingsFile = ".plimsoll-folders"
 
 const (
-	bindingsHead    = "# \"plimsoll apply\" lowers the values in a folder only with a result from its cluster and namespace.\n"
+	bindingsHead    = "# \"plimsoll apply\" lowers values in a folder only with a result from its namespace.\n"
 	bindingsVersion = 1
 	bindingsTitle   = "Record which cluster a folder is for"
 )
@@ -146,7 +146,7 @@ func (c Config) checkBound(r result, e sources.Edit) error {
 		}
 		why := fmt.Errorf("%s does not say which cluster %s is for", bindingsFile, folder)
 		if len(bound) > 0 {
-			why = fmt.Errorf("%s says that %s is for another cluster or namespace than this result", bindingsFile, folder)
+			why = fmt.Errorf("%s says that %s is for another cluster or namespace", bindingsFile, folder)
 		}
 		if isOtherCluster(bound, measured) || folder != c.namedPath() {
 			return apply.OnlyRaises("%w", why)

@@ -200,7 +200,10 @@ func TestABranchRecordsTheBinding(t *testing.T) {
 }
 
 func TestBindingsThatCanNotBeReadStopTheEdit(t *testing.T) {
-	for text, says := range map[string]string{"version: 2": "upgrade plimsoll", "<<<<<<< HEAD\nfolders: []": "damaged"} {
+	for text, says := range map[string]string{
+		"version: 2":                "upgrade plimsoll",
+		"<<<<<<< HEAD\nfolders: []": "damaged",
+	} {
 		c := cloneOf(t)
 		c.write(bindingsFile, text)
 		err := Apply(t.Context(), c.Config, []string{reportOf(t, "web", 96)})

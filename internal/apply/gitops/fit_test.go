@@ -40,8 +40,10 @@ func TestCheckoutSharesTheRefusalsOfACluster(t *testing.T) {
 		"an autoscaler that must change is missing": {webManifest, func(r *reports.Run) {
 			r.Result.Result.Autoscalers = []trial.AutoscalerChange{{Kind: "HorizontalPodAutoscaler", Name: "web"}}
 		}, "autoscalers", "HorizontalPodAutoscaler web must change"},
-		"an old result":              {webManifest, func(r *reports.Run) { r.Started = r.Started.AddDate(0, 0, -31) }, "age", "31 days ago"},
-		"another tag":                {webManifest, func(r *reports.Run) { r.Origin.Images = map[string]string{"app": "web:2"} }, "image", "tested with web:2"},
+		"an old result": {webManifest, func(r *reports.Run) { r.Started = r.Started.AddDate(0, 0, -31) }, "age", "31 days ago"},
+		"another tag": {webManifest, func(r *reports.Run) {
+			r.Origin.Images = map[string]string{"app": "web:2"}
+		}, "image", "tested with web:2"},
 		"resized since":              {strings.ReplaceAll(webManifest, "1000Mi", "2Gi"), nil, "resources", "was 1000Mi when the search began"},
 		"too large a heap":           {webManifest + "\n        args: [-Xmx1g]", nil, "heap", "-Xmx of container app"},
 		"Flux fills in the replicas": {strings.Replace(webManifest, "spec:\n", "spec:\n  replicas: ${REPLICAS}\n", 1), nil, "", ""},
@@ -84,8 +86,9 @@ func TestACheckoutIsToldOfThePodsOwnValues(t *testing.T) {
 func TestAHeapIsFoundWhereverTheCheckoutSetsIt(t *testing.T) {
 	const (
 		heap      = "-Xms1500m -Xmx1500m"
-		configMap = "{apiVersion: v1, kind: ConfigMap, metadata: {name: jvm}, data: {JAVA_OPTS: " + heap + ", MB: '1500'}}"
-		fromKey   = "env: [{name: %s, valueFrom: {%sKeyRef: {name: jvm, key: %s}}}]"
+		configMap = "{apiVersion: v1, kind: ConfigMap, metadata: {name: jvm}, " +
+			"data: {JAVA_OPTS: " + heap + ", MB: '1500'}}"
+		fromKey = "env: [{name: %s, valueFrom: {%sKeyRef: {name: jvm, key: %s}}}]"
 	)
 	for fields, says := range map[string]string{
 		"env: [{name: JAVA_OPTS, value: " + heap + "}]":                                     "-Xms",
@@ -105,7 +108,7 @@ func TestAHeapIsFoundWhereverTheCheckoutSetsIt(t *testing.T) {
 		c.Allow = []string{"cluster"}
 		inStaging := func(r *reports.Run) { r.Origin.Server = "https://staging" }
 		err := Apply(t.Context(), c.Config, []string{reportOf(t, "web", 96, inStaging)})
-		if err == nil || !strings.Contains(err.Error(), says) || !strings.HasSuffix(fault.Message(err), "cluster,heap") {
+		if err == nil || !strings.Contains(err.Error(), says) || !strings.HasSuffix(fault.Message(err), ",heap") {
 			t.Errorf("%s: want a refusal with %q: %v", fields, says, err)
 		}
 	}

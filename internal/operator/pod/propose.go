@@ -77,7 +77,8 @@ func (p *Pod) propose(ctx context.Context, report string) (string, error) {
 	var said string
 	err = gitops.Apply(ctx, gitops.Config{Where: where, PullRequest: true, Remote: "origin", Base: to.Base, BranchPrefix: "plimsoll",
 		BindCommand: "plimsoll apply report.json --to " + shell.Word(cmp.Or(to.Path, ".")) + " --bind",
-		Noise:       gitops.DefaultNoise, LookupEnv: p.LookupEnv, Out: &address, Say: func(text string) { said = text; p.Log.Notice(text) }}, []string{report})
+		Noise:       gitops.DefaultNoise, LookupEnv: p.LookupEnv, Out: &address,
+		Say: func(text string) { said = text; p.Log.Notice(text) }}, []string{report})
 	return cmp.Or(strings.TrimSpace(address.String()), said), err
 }
 

@@ -56,7 +56,8 @@ func TestLongTuneEndsAsPullRequest(t *testing.T) {
 		must(t, os.MkdirAll(filepath.Join(work, "apps/web/templates"), 0o755))
 		must(t, os.WriteFile(filepath.Join(work, "apps/web", name), []byte(text), 0o644))
 	}
-	must(t, os.WriteFile(filepath.Join(work, ".plimsoll-folders"), []byte(m.Binding(t, "apps/web", m.namespace)), 0o644))
+	binding := m.Binding(t, "apps/web", m.namespace)
+	must(t, os.WriteFile(filepath.Join(work, ".plimsoll-folders"), []byte(binding), 0o644))
 	m.shell(t, "cd "+work+" && git init -q --bare -b main "+bare+" && git init -q -b main && git add . && "+
 		"git -c user.name=a -c user.email=a@example.com commit -qm first && git push -q "+bare+" main && helm install web apps/web -n shop --wait")
 	host := forge.Start(t, forge.GitHub, bare)

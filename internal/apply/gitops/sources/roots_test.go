@@ -178,14 +178,17 @@ func TestReleases(t *testing.T) {
 			"a.yaml", argo("web", "shop", "path: chart\nhelm: {valueFiles: [a.yaml, values.yaml]}"))},
 		{name: "an init container", refusal: "shared:…initContainers[init]…96Mi",
 			files: with(small, all, small[all]+"      initContainers:\n      - name: init\n"+size)},
-		{name: "a Job", refusal: "shared:…Job…containers[migrate]…96Mi", files: with(small, all, small[all]+job("migrate"))},
+		{name: "a Job", refusal: "shared:…Job…containers[migrate]…96Mi",
+			files: with(small, all, small[all]+job("migrate"))},
 		{name: "a Job with a random name", refusal: "shared:…Job…containers[migrate]…96Mi",
 			files: with(small, all, small[all]+job("migrate-{{ randAlpha 9 | lower }}"))},
-		{name: "a CronJob", refusal: "shared:…CronJob…containers[report]…96Mi", files: with(small, all, small[all]+
-			"---\n{apiVersion: batch/v1, kind: CronJob, metadata: {name: report}, spec: {jobTemplate: {spec: "+
-			"{template: {spec: {containers: [{name: report, resources: {{ toJson .Values.server.size }} }]}}}}}}")},
+		{name: "a CronJob", refusal: "shared:…CronJob…containers[report]…96Mi",
+			files: with(small, all, small[all]+
+				"---\n{apiVersion: batch/v1, kind: CronJob, metadata: {name: report}, spec: {jobTemplate: {spec: "+
+				"{template: {spec: {containers: [{name: report, resources: {{ toJson .Values.server.size }} }]}}}}}}")},
 
-		{name: "a sidecar", refusal: "shared:…containers[proxy]…96Mi", files: with(small, all, small[all]+"      - name: proxy\n"+size)},
+		{name: "a sidecar", refusal: "shared:…containers[proxy]…96Mi",
+			files: with(small, all, small[all]+"      - name: proxy\n"+size)},
 		{name: "another workload", refusal: "too…Deployment shop/mail",
 			files: with(small, all, small[all]+"---\n"+strings.TrimSuffix(mail, limited)+size)},
 		{name: "a chart makes Applications", refusal: "Application shop/mail…chart/values.yaml",
