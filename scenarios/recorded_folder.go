@@ -1,6 +1,9 @@
 package scenarios
 
-import "path/filepath"
+import (
+	"path/filepath"
+	"slices"
+)
 
 // RecordedFolder lies beside a scenario file, and has its data files with values from real traffic. Git ignores the
 // folder, because the values may be personal.
@@ -17,3 +20,10 @@ const missingRecorded = "%s is missing, as in a fresh clone, because Git ignores
 
 // IsRecorded reports whether the data file at path lies in a RecordedFolder.
 func IsRecorded(path string) bool { return filepath.Base(filepath.Dir(path)) == RecordedFolder }
+
+// HasRecordedValues reports whether the data of the hits comes from real traffic, and so has to stay out of reports.
+// Earlier releases kept the data of learned traffic beside the scenario file.
+func (t Traffic) HasRecordedValues() bool {
+	isRecorded := func(h Hit) bool { return h.Data != nil && IsRecorded(h.Data.File) }
+	return t.Learned || slices.ContainsFunc(t.Hits, isRecorded)
+}

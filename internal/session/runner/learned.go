@@ -9,7 +9,7 @@ import (
 
 // hideLearned takes the values of real URLs out of the last output of containers, which often is their access log.
 func hideLearned(kills []trial.Kill, traffic scenarios.Traffic) {
-	if !traffic.Learned || len(kills) == 0 {
+	if !traffic.HasRecordedValues() || len(kills) == 0 {
 		return
 	}
 	values := redact.LearnedIn(traffic.Hits)
