@@ -54,6 +54,8 @@ func Rules(m Mode) []Rule {
 			{Resources: []string{"pods"}, Verbs: look, Gives: "the settings of its Pods"},
 			{Resources: []string{"limitranges", "resourcequotas"}, Verbs: look, Gives: "the bounds of the namespace"},
 			namespaceRule(),
+			{Resources: []string{"configmaps"}, Verbs: []string{"get"},
+				Gives: "the sizes of heaps and caches", Optional: true, Seldom: true},
 			{Group: "autoscaling", Resources: []string{"horizontalpodautoscalers"}, Verbs: look, Gives: "conflicts with an HPA"},
 			{Group: "autoscaling.k8s.io", Resources: []string{"verticalpodautoscalers"}, Verbs: look, Gives: "conflicts with a VPA", Optional: true},
 			{Group: "keda.sh", Resources: []string{"scaledobjects"}, Verbs: look, Gives: "conflicts with KEDA", Optional: true},
