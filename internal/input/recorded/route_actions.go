@@ -44,6 +44,9 @@ func pathActs(path string, hasQuery bool) bool {
 	isPage := strings.HasSuffix(path, ".html") || manual.MatchString(path)
 	onlyShows := isPage && !mayAct && !slices.ContainsFunc(segments, isID)
 	for i, segment := range segments {
+		if strings.Trim(segment, "0123456789") == "" { // a number has no words, and the patterns are slow
+			continue
+		}
 		words := wordsOf(segment)
 		if isTitle(segments, i) { // any word may be in a title, but an order begins with its verb
 			if begins(words, sureActions) || !onlyShows && begins(words, actions) {
