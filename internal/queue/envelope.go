@@ -75,8 +75,9 @@ func celeryTask(q scenarios.Queue, m Message) ([]byte, error) {
 			"delivery_info": object{"exchange": "", "routing_key": q.Name}}})
 }
 
-// exceptionClass finds the first name in a text such as KeyError('id') or #<Net::ReadTimeout: late>.
-var exceptionClass = regexp.MustCompile(`\w+(::\w+)*`)
+// exceptionClass finds the first name in a text such as KeyError('id') or #<Net::ReadTimeout: late>. Before the name,
+// Active Job says what became of the job, such as "discard.active_job ".
+var exceptionClass = regexp.MustCompile(`(\w+\.active_job #<)?\w+(::\w+)*`)
 
 // describeException returns the class of a worker's exception, and then its whole text in quotes. That text may hold
 // personal data, and the load generator shows what an error quotes only on a terminal.
@@ -84,7 +85,7 @@ func describeException(text string) string {
 	if text == "" {
 		return ""
 	}
-	return fmt.Sprintf("%s %.200q", exceptionClass.FindString(text), text)
+	return fmt.Sprintf("%s %.200q", strings.Replace(exceptionClass.FindString(text), "#<", "", 1), text)
 }
 
 // readEvent calls end for each message whose end the event reports. A message whose event can't be read runs into its timeout.

@@ -18,6 +18,19 @@ func TestIDField(t *testing.T) {
 	}
 }
 
+func TestOnlyTheClassOfAnExceptionStandsOutsideQuotes(t *testing.T) {
+	for text, want := range map[string]string{
+		"KeyError('Ann')":                    `KeyError "KeyError('Ann')"`,
+		"gaierror('Ann')":                    `gaierror "gaierror('Ann')"`,
+		"#<Net::ReadTimeout: Ann>":           `Net::ReadTimeout "#<Net::ReadTimeout: Ann>"`,
+		"discard.active_job #<IOError: Ann>": `discard.active_job IOError "discard.active_job #<IOError: Ann>"`,
+	} {
+		if got := describeException(text); got != want {
+			t.Errorf("%s gives %s, want %s", text, got, want)
+		}
+	}
+}
+
 func FuzzEnvelopesAndEvents(f *testing.F) {
 	f.Add(`{"class": "A", "args": [], "a": {"b": 1}}`, "a.b")
 	f.Add(`[{"type": "task-failed", "uuid": "x"}, {"body": "e30="}, {}]`, "")
