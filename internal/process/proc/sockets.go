@@ -1,5 +1,7 @@
 package proc
 
+//lint:file-ignore SA1019 procfs recommends netlink, which shows only the network of the caller, and not a container's
+
 import (
 	"errors"
 	"io/fs"
