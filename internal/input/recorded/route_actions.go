@@ -19,6 +19,9 @@ var (
 		`(re)?run|exec|execute|trigger|cron|sync|import|migrate|refresh|reload|reindex|rebuild|restore|rotate|` +
 		`close|void|erase|terminate|suspend|abort|impersonate|truncate|deny|dismiss|renew|withdraw|rollback|reboot|` +
 		`(re)?start|stop|pause|resume|retry|quit|kill|panic)-`)
+	// actionsOnAnID are words that name a page elsewhere, but an order in a path such as /posts/7/archive.
+	actionsOnAnID = regexp.MustCompile(`(?i)^(un|re)?(archive|complete|finish|ship|fulfill?|deliver|process|` +
+		`apply|book|reserve|assign|resolve|clone|duplicate|merge|star|favou?rite|flag|pin|mute|hide|trash|expire)$`)
 	// actionKey is a parameter whose value says what the service is to do.
 	actionKey = regexp.MustCompile(`(?i)^(action|act|do|cmd|command|op|operation|task|mode|_?method|route|controller)$`)
 	// manual is the first segment of pages that explain actions.
@@ -46,6 +49,9 @@ func pathActs(path string, hasQuery bool) bool {
 	for i, segment := range segments {
 		if strings.Trim(segment, "0123456789") == "" { // a number has no words, and the patterns are slow
 			continue
+		}
+		if i > 0 && isID(segments[i-1]) && actionsOnAnID.MatchString(segment) {
+			return true
 		}
 		words := wordsOf(segment)
 		if isTitle(segments, i) { // any word may be in a title, but an order begins with its verb

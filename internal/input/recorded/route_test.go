@@ -143,10 +143,12 @@ func TestLooksLikeAction(t *testing.T) {
 		/orders/77?approve=1 /logout.html /removeDog
 		/orders/7/cancel.html /api/send-all-pending-invoices /users/delete-all-my-data /a.gif?action=track
 		/unsubscribe.png?u=1 /admin/purge.png /admin/reindex.html /orders/7/cancel-and-refund-order
-		/tickets/7/close /invoices/7/void /accounts/7/suspend`
+		/tickets/7/close /invoices/7/void /accounts/7/suspend /posts/7/archive /orders/7/ship/
+		/tasks/0b9f3c1e-52aa-4c1d-9e0f-7d2a6c41b8e3/complete /repos/7/unstar`
 	const shows = `/events?start=0&q=run /list?start=1 /orders?sort=updated /settings /address/7 /blog/layout
 		/me?token=removed /assets/create-C3x9.js /style.min.css /icons/delete.svg
-		/blog/how-to-set-up-dns /docs/install.html /docs/install /create-C3x9.js?v=1.2 /items?include_deleted=false`
+		/blog/how-to-set-up-dns /docs/install.html /docs/install /create-C3x9.js?v=1.2 /items?include_deleted=false
+		/blog/archive /archive/2026 /users/7/favorites /book/7`
 	for targets, want := range map[string]bool{acts: true, shows: false} {
 		for target := range strings.FieldsSeq(targets) {
 			if LooksLikeAction(target) != want {
