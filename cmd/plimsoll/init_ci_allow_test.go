@@ -29,46 +29,43 @@ const databaseManifests = `{apiVersion: apps/v1, kind: StatefulSet, metadata: {n
 {apiVersion: v1, kind: Service, metadata: {name: db}, spec: {selector: {app: db}, ports: [{port: 5432}]}}
 `
 
-func TestThePipelineAcceptsAMigrationOnlyIfTheTestBringsNothing(t *testing.T) {
-	const (
-		own     = `env: [{name: DATABASE_URL, value: "postgres://db:5432/api"}]`
-		both    = `env: [{name: DATABASE_URL, value: "postgres://db/api"}, {name: OLD_URL, value: "mysql://old/api"}]`
-		unknown = own + ", envFrom: [{secretRef: {name: api}}]"
-	)
+func TestThePipelineAcceptsOnlyWhatTheUserHasAccepted(t *testing.T) {
+	const fenced = "runs behind the fence"
 	for name, c := range map[string]struct {
-		settings, withFlag, withKey string
-		shares, warns               bool
+		typed, saved string
+		// flags are those of the job, and note is a part of what init says.
+		flags, note string
 	}{
-		"nothing is brought":          {settings: own, shares: true},
-		"the flag brings all":         {settings: own, withFlag: "db.yaml"},
-		"the file brings all":         {settings: own, withKey: "db.yaml"},
-		"another database remains":    {settings: both, withFlag: "db.yaml", warns: true},
-		"the manifests lack a Secret": {settings: unknown, withFlag: "db.yaml", warns: true},
+		"nothing":                   {note: fenced},
+		"a database of its own":     {typed: "--with db.yaml", flags: " --with db.yaml", note: fenced},
+		"kind":                      {typed: "--kind --with db.yaml -n a", flags: " --with db.yaml -n a", note: fenced},
+		"a typed host":              {typed: "--allow host=db", flags: " --allow host=db", note: "there: db."},
+		"a saved host":              {saved: "--allow=host=db", flags: " --allow host=db", note: "there: db."},
+		"everything":                {typed: "--allow shared", flags: " --allow shared", note: "may reach any host"},
+		"an earlier version's word": {saved: "--allow=migration", note: fenced},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inServiceFolder(t)
-			saveFile(t, "api.yaml", strings.Replace(undeployedManifest, `"api:1"`, `"api:1", `+c.settings, 1))
+			const settings = `"api:1", env: [{name: DATABASE_URL, value: "postgres://db:5432/api"}]`
+			saveFile(t, "api.yaml", strings.Replace(undeployedManifest, `"api:1"`, settings, 1))
 			saveFile(t, "db.yaml", databaseManifests)
 			saveFile(t, "api.plimsoll.yaml", `version: 1
-workload: {kind: kubernetes, object: deploy/api, port: 80, containers: [{name: app}], with: [`+c.withKey+`]}
+workload: {kind: kubernetes, object: deploy/api, port: 80, containers: [{name: app}]}
 traffic: {hits: [{name: main, method: GET, path: /}]}
 scenarios: [{name: soak, kind: soak, rate: 60/s, for: 1m}]
 slos: [p90 < 4s]
+ci: {manifests: [api.yaml], flags: [`+c.saved+`]}
 `)
-			args := []string{"init", "--ci", "github", "api.yaml"}
-			if c.withFlag != "" {
-				args = append(args, "--with", c.withFlag)
-			}
-			got := plimsoll(t, nil, args...)
-			if got.Code != 0 || strings.Contains(got.Out, "--allow migration") != c.shares {
+			got := plimsoll(t, nil, strings.Fields("init --ci github api.yaml "+c.typed)...)
+			pipeline := strings.ReplaceAll(got.Out, "'", "")
+			if got.Code != 0 || !strings.Contains(pipeline, "set -- api.yaml"+c.flags+"\n") {
 				t.Fatalf("got %+v", got)
 			}
-			if strings.Contains(got.Err, "may migrate a shared database") != c.shares ||
-				strings.Contains(got.Err, "enforces no NetworkPolicy") != c.warns {
-				t.Errorf("init says:\n%s", got.Err)
+			if strings.Count(pipeline, "--allow") != strings.Count(c.flags, "--allow") {
+				t.Errorf("the pipeline adds a word of its own:\n%s", pipeline)
 			}
-			if strings.Contains(got.Out, "set -- api.yaml --with 'db.yaml'\n") != (c.withFlag != "") {
-				t.Errorf("the pipeline must repeat only the flag --with:\n%s", got.Out)
+			if !strings.Contains(got.Err, c.note) {
+				t.Errorf("init does not say %q:\n%s", c.note, got.Err)
 			}
 		})
 	}

@@ -40,7 +40,7 @@ func TestInitWritesTheStageForACluster(t *testing.T) {
 		if err := yaml.Unmarshal([]byte(got.Out), &pipeline); got.Code != 0 || err != nil {
 			t.Fatalf("%s: %v, %+v", host, err, got)
 		}
-		for _, part := range append(want, `BUILD: "make push"`, "set -- . deploy/api", "--allow migration",
+		for _, part := range append(want, `BUILD: "make push"`, "set -- . deploy/api\n",
 			"own image", "limits-api:", "--before-image") {
 			if !strings.Contains(got.Out, part) {
 				t.Errorf("%s: the pipeline lacks %q", host, part)

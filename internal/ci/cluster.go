@@ -43,9 +43,6 @@ type Release struct {
 	Build string
 	// OwnImage is Plimsoll's image; it may be empty.
 	OwnImage string
-	// MayMigrate is true if the test may use the dependencies of its namespace. Otherwise the pipeline stops a later
-	// version that would share a database.
-	MayMigrate bool
 	// Secrets are the environment variables that the test reads.
 	Secrets []string
 	// Inputs are the files and folders that the test reads besides File, as Git's pathspecs. A change in one is tested.
@@ -170,9 +167,6 @@ func (r Release) scripts(install Install) (_ map[string]string, image string) {
 func (r Release) testScript() string {
 	script := "secrets=" + shell.Quote(strings.Join(r.Secrets, " ")) + "\n" + part("prepare.sh")
 	script += "set -- " + r.Words() + r.Flags + "\n"
-	if r.MayMigrate {
-		script += part("allow_migration.sh")
-	}
 	if r.KindNamespace == "" {
 		return script + part("cluster.sh")
 	}

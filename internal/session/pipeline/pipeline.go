@@ -14,6 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/release"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
@@ -132,7 +133,6 @@ func (p *planner) describe() (err error) {
 	chart.Images = nil
 	job.Flags = chart.Arguments() + p.otherFlags + shell.Flag("-n", namespace) +
 		shell.Flag("--context", *p.Cluster.Kubectl.Context) + shell.Flag("--allow", strings.Join(p.Cluster.Allow, ","))
-	job.MayMigrate = len(p.Next.Throwaways) == 0 && !p.acceptsMigration()
 	job.Inputs = p.inputs()
 	if job.Secrets, err = p.secrets(); err != nil {
 		return err
@@ -140,10 +140,22 @@ func (p *planner) describe() (err error) {
 	return job.Check()
 }
 
-// acceptsMigration reports whether the user's own --allow lets a test migrate a shared database.
-func (p *planner) acceptsMigration() bool {
-	allow := p.Cluster.Allow
-	return slices.Contains(allow, cluster.AllowMigration) || slices.Contains(allow, cluster.AllowShared)
+// sharingNote returns the note that says which hosts the job may share.
+func (p *planner) sharingNote() string {
+	if slices.Contains(p.Cluster.Allow, cluster.AllowShared) {
+		return "WARNING: with --allow shared, each pull request may reach any host, and migrate any database there."
+	}
+	var hosts []string
+	for _, word := range p.Cluster.Allow {
+		if host, isHost := strings.CutPrefix(word, "host="); isHost {
+			hosts = lists.AppendNew(hosts, host)
+		}
+	}
+	if len(hosts) == 0 {
+		return "The job accepts no host, so each pull request runs behind the fence. If the service needs a " +
+			"database, bring one with --with, or accept its host in workload.hosts of " + p.job.File + "."
+	}
+	return "Each pull request may use these hosts, and migrate a database there: " + strings.Join(hosts, ", ") + "."
 }
 
 // addNotes says what the job may do, and what it lacks.
@@ -154,20 +166,11 @@ func (p *planner) addNotes() {
 			job.Notes = append(job.Notes, text)
 		}
 	}
-	namespace, _ := p.NamespaceOfTest() // reading the release has reported the error
-	mayMigrate := job.MayMigrate || p.acceptsMigration()
 	arguments := job.Words() + job.Flags
 	note(!p.scenario.exists, fmt.Sprintf("The pipeline needs the traffic in %s. This writes that file:\n"+
 		"  plimsoll check %s --path / --rate 20/s", job.File, arguments))
 	note(p.scenario.exists, fmt.Sprintf("The job runs: plimsoll check %s --file %s", arguments, shell.Word(job.File)))
-	note(mayMigrate && !p.Kind, "WARNING: each pull request may migrate a shared database: its version runs with the "+
-		"databases that its settings name, in namespace "+namespace+". To prevent that, let the test bring its own "+
-		"with --with, and allow no migration.")
-	note(mayMigrate && p.Kind, "The cluster on the runner is empty, so bring a database with --with. Each pull "+
-		"request may migrate a shared database outside that cluster, if its settings name one.")
-	note(!mayMigrate, "The test brings its own dependencies, and the job accepts no migration of a shared database.")
-	note(!mayMigrate && !p.Kind && !p.Next.SharesNothing(namespace), "The settings may name other hosts too. If your "+
-		"cluster enforces no NetworkPolicy, the job stops for that, unless you give init --allow migration.")
+	job.Notes = append(job.Notes, p.sharingNote())
 	note(job.Image == "", "The job tests the image that the manifests name, and none of a pull request's code. "+
 		"To build each pull request, add --set-image CONTAINER=NAME, and after -- the command that builds $IMAGE.")
 	note(job.Image != "" && job.Build == "" && !p.Kind, "The job builds nothing, so another job has to push "+

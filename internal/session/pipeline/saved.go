@@ -148,7 +148,8 @@ func (p *planner) takeSavedArguments() error {
 		next.Images = saved["set-image"]
 	}
 	if len(p.Cluster.Allow) == 0 {
-		p.Cluster.Allow = saved["allow"]
+		// Earlier versions have saved the word "migration", which accepts nothing.
+		p.Cluster.Allow = slices.DeleteFunc(saved["allow"], func(word string) bool { return word == "migration" })
 	}
 	return nil
 }
