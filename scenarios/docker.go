@@ -23,6 +23,7 @@ func dockerFields(w *Workload, common ...field) []field {
 		{key: "with", value: texts(&w.With), doc: "Compose services that start too."},
 		{key: "without", value: texts(&w.Without), doc: "Compose services that do not start."},
 		{key: "empty", value: texts(&w.Empty), doc: "Mounted folders or external volumes that start empty, instead of as a copy."},
+		hostsField(w),
 		must(field{key: "port", value: scalar(&w.Port, whole(1, 65535)), doc: "The port on which the first container listens for requests."}),
 	}, common...)
 }

@@ -57,6 +57,8 @@ type Workload struct {
 	CopyPatch Secret `json:"-" msgpack:"-"`
 	// HeaderFrom says where the secret headers of the hits are, as --header-from does. It holds none of their values.
 	HeaderFrom []string `json:"-" msgpack:"-"`
+	// Hosts are those that the user has accepted for a test to share with the live system.
+	Hosts []string `json:"-" msgpack:"-"`
 	// Simulated is the model; nil for other kinds.
 	Simulated *SimulatedService `json:"simulated,omitempty"`
 }
@@ -186,6 +188,7 @@ func workloadVariants(w *Workload) []variant {
 			{key: "with", value: list(&w.With, 0, func(s *string) value { return scalar(s, text()) }),
 				doc: "[What the test brings along](releases.md#bring-a-database): workloads and Jobs of the " +
 					"manifests, or manifests for tests, relative to the scenario file."},
+			hostsField(w),
 			{key: "header_from", value: list(&w.HeaderFrom, 0, func(s *string) value { return scalar(s, text()) }),
 				doc: "[Secret headers](kubernetes.md) for every request, each written as for `--header-from`, such as " +
 					"`Authorization=Bearer env:API_TOKEN`. That flag replaces a header of the same name."},

@@ -29,6 +29,7 @@ func (r *run) makeGoal(ctx context.Context) error {
 	if r.Learned == nil { // learned traffic is saved before the plan
 		r.subject.Save(r.Tell)
 	}
+	r.SaveHosts(r.subject, r.bed.AcceptedHosts)
 	r.SaveRisks(r.subject.Path, cluster.RisksForJob(r.bed.Agreement))
 	if err := r.readProduction(ctx); err != nil {
 		return err

@@ -14,8 +14,9 @@ import (
 // a row of its own, and always the packages that it lies in.
 var mayImport = map[string][]string{
 	"fault":             {},
-	"sleep":             {}, // all may import it that are not pure
-	"lists":             {}, // all may import it
+	"sleep":             {},                     // all may import it that are not pure
+	"lists":             {},                     // all may import it
+	"allow":             {"fault", "scenarios"}, // all may import it that are not pure
 	"executable":        {},
 	"input/packed":      {},
 	"input":             {},
@@ -112,7 +113,7 @@ var mayImport = map[string][]string{
 		"production/live", "production/prometheus", "scenarios", "session/cluster", "session/event",
 		"session/evidence", "session/learn", "session/release", "session/survey", "sizing/baseline",
 		"sizing/choices", "sizing/policy", "store/savefile", "store/reportdir", "trial", "workload/container",
-		"workload/container/compose", "workload/kube/counters", "workload/kube/deployed"},
+		"workload/container/compose", "workload/kube/counters", "workload/kube/deployed", "yamledit"},
 	"sizing/choices": {"display/shell", "scenarios"},
 	"session/pipeline": {"ci", "display/shell", "fault", "input", "kubernetes", "kubernetes/image", "scenarios",
 		"session/cluster", "session/release", "session/subject", "workload/kube/deployed"},
@@ -251,7 +252,8 @@ func TestImports(t *testing.T) {
 		for _, name := range ours {
 			_, isPure := nearestRow(pure, f.dir)
 			forAll := name == "lists" || name == "display/printable"
-			if !slices.Contains(allowed, name) && !inside(f.dir, name) && !forAll && (name != "sleep" || isPure) {
+			forImpure := (name == "sleep" || name == "allow") && !isPure
+			if !slices.Contains(allowed, name) && !inside(f.dir, name) && !forAll && !forImpure {
 				t.Errorf("%s imports %s: %s may import %v", f.path, name, f.dir, allowed)
 			}
 		}

@@ -32,6 +32,8 @@ type Config struct {
 	Live bool
 	// Next is tested in place of the deployed version, unless it is nil.
 	Next *deployed.NextVersion
+	// Unapproved is true if the version has not been approved yet, as at a rollout gate. Its copy counts as changed.
+	Unapproved bool
 	// OnlyCopy sends no hit to the live Pods, not even a GET to try the load.
 	OnlyCopy bool
 	// NoExec runs no command in the live Pods, so the kernel's record of their peak is not read.

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
@@ -18,7 +19,7 @@ import (
 )
 
 // ErrNobodyToAsk is the answer if a plan needs agreement, and nobody can give it.
-var ErrNobodyToAsk = fault.BadInput(errors.New("this has to be confirmed, and there is no terminal to ask: add --yes"))
+var ErrNobodyToAsk = allow.ErrNobodyToAsk
 
 // Reader reads the subject of one call of a command, and keeps what it has found out on the way.
 type Reader struct {

@@ -43,7 +43,7 @@ func (s Subject) InCluster() bool { return s.File.Workload.Kind == scenarios.Kub
 
 // Hash identifies the test, so that --resume finds its log.
 func (s Subject) Hash() string {
-	text := bytes.Replace(s.Text, []byte(s.File.CI.Section()), nil, 1) // no run reads that section
+	text := bytes.Replace(withoutHosts(s.Text), []byte(s.File.CI.Section()), nil, 1) // no run reads that section
 	hash := sha256.Sum256(slices.Concat(text, s.others, []byte(s.flags)))
 	return hex.EncodeToString(hash[:])
 }

@@ -61,6 +61,8 @@ type Testbed struct {
 	OutsideCalls func() []string
 	// SharesNothing is true if the copy runs behind a proven fence, or if its settings name only Pods of the test.
 	SharesNothing bool
+	// AcceptedHosts are those that a person has accepted with the plan. The run saves them in the scenario file.
+	AcceptedHosts []string
 	// Agreement is what the user has accepted for the copy.
 	Agreement Agreement
 	// Members are the workloads of an application.
