@@ -56,7 +56,7 @@ func (k *Copy) AdaptTemplate(e *objects.Edit) error {
 			}
 		}
 	}
-	return errors.Join(k.writeAttachVolume(e), k.writeSidecars(e))
+	return errors.Join(k.writeAttachVolume(e), k.writeSidecars(e), k.writePins(e))
 }
 
 // withAdvice returns the container with its variables and arguments changed as advised. The variables keep their order,

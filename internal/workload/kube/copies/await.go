@@ -39,6 +39,9 @@ func (k *Copy) AwaitPods(ctx context.Context) (bool, error) {
 			ready, err = k.AwaitRollout(ctx, k.giveUpForCPU)
 		}
 	}
+	if err := k.checkImages(k.Watched().Pods); err != nil {
+		return false, err
+	}
 	if err == nil && !ready {
 		err = k.startError(k.OfNewestChange(k.Watched().Pods))
 	}

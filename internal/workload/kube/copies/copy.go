@@ -56,6 +56,8 @@ type Copy struct {
 	twins      []*twin
 	// fence is nil unless the test runs behind a proven fence.
 	fence *Fence
+	// live says whether the copy differs from the live Pods, and which of their images it runs.
+	live deployed.LiveVersion
 }
 
 var _ kube.Subject = (*Copy)(nil)
@@ -82,6 +84,7 @@ func OpenCopy(
 	if err := c.chooseSettings(ctx); err != nil {
 		return nil, err
 	}
+	c.compareWithLive(ctx)
 	if options.FromInside && k.File().Workload.Port > 0 {
 		c.service = "plimsoll-copy-" + strings.ToLower(k.Run())
 	}

@@ -164,11 +164,6 @@ func (k *JobCopy) LastRuns(ctx context.Context) (longest time.Duration, kills []
 	return cmp.Or(longest, k.LastRun/turns), kills
 }
 
-// HasRun reports whether the original has ever begun a run.
-func (k *JobCopy) HasRun() bool {
-	return k.Initial.Text("status", "lastScheduleTime") != "" || k.Initial.Text("status", "startTime") != ""
-}
-
 // LivePod returns a Pod of the original's last run, or nil if none is left.
 func (k *JobCopy) LivePod(ctx context.Context) *core.Pod {
 	selector, err := k.Initial.Selector()

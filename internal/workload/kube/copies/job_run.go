@@ -60,6 +60,7 @@ func (k *JobCopy) createJob(ctx context.Context, settings trial.Settings) error 
 		k.Exposed(ctx),
 		kube.WriteTrialSettings(e, k.Pod().Spec, k.File().Workload.Containers, k.TrialSettings),
 		k.writeSidecars(e),
+		k.writePins(e),
 	)
 	for key, value := range k.UndisturbedAnnotations() {
 		err = errors.Join(err, e.Put(objects.Path{"spec", "template", "metadata", "annotations", key}, value, 0))
@@ -100,7 +101,7 @@ func (k *JobCopy) awaitEnd(ctx context.Context, longest time.Duration) (run work
 			doubts := []trial.Doubt{{Kind: trial.NodeDisturbed, Text: why}}
 			return workload.JobRun{Start: run.Start, Stopped: true, Doubts: doubts}, nil
 		}
-		if err := k.checkStart(ctx, pods, time.Since(created)); err != nil {
+		if err := cmp.Or(k.checkImages(pods), k.checkStart(ctx, pods, time.Since(created))); err != nil {
 			return run, err
 		}
 		if len(pods) == 0 {

@@ -1,6 +1,7 @@
 package copies
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -25,7 +26,9 @@ import (
 
 // releaseInShop describes a test of manifests in the namespace shop. All objects are written in YAML.
 type releaseInShop struct {
-	// manifests begin with the workload.
+	// object is deploy/web if it is empty.
+	object string
+	// manifests begin with the workload. Without any, the deployed workload is tested.
 	manifests []string
 	// installed are the objects of the cluster.
 	installed []string
@@ -59,7 +62,7 @@ const (
 func (r releaseInShop) open(t *testing.T) (*Copy, error) {
 	t.Helper()
 	var installed []runtime.Object
-	for _, text := range append(r.installed, coreObject("Namespace", "", "shop", "")) {
+	for _, text := range slices.Concat(r.installed, []string{coreObject("Namespace", "", "shop", "")}) {
 		o, _, err := scheme.Codecs.UniversalDeserializer().Decode([]byte("---\n"+text), nil, nil)
 		if err != nil {
 			t.Fatal(err)
@@ -73,9 +76,13 @@ func (r releaseInShop) open(t *testing.T) (*Copy, error) {
 	}
 	typedClient.PrependReactor("get", r.forbidden, forbid)
 	dynamicClient.PrependReactor("get", r.forbidden, forbid)
-	next := &deployed.NextVersion{Workload: &unstructured.Unstructured{Object: mappingOf(t, r.manifests[0])}}
-	for _, text := range r.manifests[1:] {
-		next.Others = append(next.Others, unstructured.Unstructured{Object: mappingOf(t, text)})
+	next := &deployed.NextVersion{}
+	for _, text := range r.manifests {
+		if o := (unstructured.Unstructured{Object: mappingOf(t, text)}); next.Workload == nil {
+			next.Workload = &o
+		} else {
+			next.Others = append(next.Others, o)
+		}
 	}
 	next.Images = r.images
 	for _, text := range r.with {
@@ -87,7 +94,10 @@ func (r releaseInShop) open(t *testing.T) (*Copy, error) {
 			next.Throwaways = append(next.Throwaways, brought)
 		}
 	}
-	target, err := deployed.ParseTarget("shop", "deploy/web")
+	if len(r.manifests)+len(r.images)+len(r.with) == 0 {
+		next = nil
+	}
+	target, err := deployed.ParseTarget("shop", cmp.Or(r.object, "deploy/web"))
 	if err != nil {
 		t.Fatal(err)
 	}

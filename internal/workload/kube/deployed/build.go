@@ -28,10 +28,9 @@ func BuildOf(o objects.Object) string {
 	template, _ := objects.Path{"spec", "template"}.At(runtime.DeepCopyJSON(o.Object)).(map[string]any)
 	if metadata, ok := template["metadata"].(map[string]any); ok {
 		if notes, ok := metadata["annotations"].(map[string]any); ok {
-			delete(notes, TrialAnnotation)
-			delete(notes, "kubectl.kubernetes.io/restartedAt")
-			delete(notes, kubernetes.SafeToEvict)
-			delete(notes, kubernetes.DoNotDisrupt)
+			for _, key := range passingAnnotations {
+				delete(notes, key)
+			}
 			if len(notes) == 0 {
 				delete(metadata, "annotations")
 			}

@@ -22,6 +22,7 @@ func ReadJob(ctx context.Context, c *kubernetes.Client, t Target) (objects.Objec
 func (r *Reader) reshapeAsJob(ctx context.Context, o objects.Object) {
 	if spec, ok := (objects.Path{"spec", "jobTemplate", "spec"}).At(o.Object).(map[string]any); ok {
 		spec["schedule"] = o.Text("spec", "schedule")
+		spec["suspend"] = objects.Path{"spec", "suspend"}.At(o.Object) == true
 		// No Pod has this label.
 		spec["selector"] = map[string]any{"matchLabels": map[string]any{batch.ControllerUidLabel: string(o.GetUID())}}
 		o.Object["spec"] = spec
@@ -40,4 +41,9 @@ func (r *Reader) reshapeAsJob(ctx context.Context, o objects.Object) {
 		unstructured.RemoveNestedField(o.Object, "spec", "template", "metadata", "labels", key)
 		unstructured.RemoveNestedField(o.Object, "metadata", "labels", key)
 	}
+}
+
+// HasRun reports whether the workload is a Job or a CronJob that has ever begun a run.
+func (r *Reader) HasRun() bool {
+	return r.Initial.Text("status", "lastScheduleTime") != "" || r.Initial.Text("status", "startTime") != ""
 }
