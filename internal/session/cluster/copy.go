@@ -85,7 +85,7 @@ func (s *copied) open(ctx context.Context, options kube.Options, c *counters.Cou
 		return nil, err
 	}
 	s.workload.OnNodes(s.NodeSelector)
-	risks := copies.RisksOf(s.workload.Pod(), s.workload.LiveClaims(ctx)...)
+	risks := s.workload.Risks(ctx)
 	if err := s.uncopyable(s.workload.Original(), risks); err != nil {
 		return nil, err
 	}

@@ -84,7 +84,7 @@ func (j *job) inspect(ctx context.Context, c connection, file scenarios.File) (e
 	if why := kubernetes.Uncopied(w.Pod()); why != "" {
 		return fault.BadInput(fmt.Errorf("a copy of %s would not work: %s; change that with workload.copy_patch", w.Original(), why))
 	}
-	if err := c.uncopyable(w.Original(), copies.RisksOf(w.Pod(), w.LiveClaims(ctx)...)); err != nil {
+	if err := c.uncopyable(w.Original(), w.Risks(ctx)); err != nil {
 		return err
 	}
 	config := counters.Config{Client: c.client, Namespace: c.namespace, Image: c.image(), Template: c.template}

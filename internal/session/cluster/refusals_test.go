@@ -70,31 +70,28 @@ func TestCopyIsIsolated(t *testing.T) {
 		return corev1.PodSpec{Volumes: []corev1.Volume{{Name: "data", VolumeSource: source}},
 			Containers: []corev1.Container{{VolumeMounts: []corev1.VolumeMount{{Name: "data", ReadOnly: readOnly}}}}}
 	}
-	sets := func(name, value string) corev1.PodSpec {
-		return corev1.PodSpec{Containers: []corev1.Container{{Env: []corev1.EnvVar{{Name: name, Value: value}}}}}
-	}
 	for name, c := range map[string]struct {
 		spec  corev1.PodSpec
 		needs string
 	}{
-		"NFS":                  {mounts(corev1.VolumeSource{NFS: &corev1.NFSVolumeSource{}}, false), allowVolumes},
-		"a bucket":             {mounts(corev1.VolumeSource{CSI: &corev1.CSIVolumeSource{}}, false), allowVolumes},
-		"any other kind":       {mounts(corev1.VolumeSource{ISCSI: &corev1.ISCSIVolumeSource{}}, false), allowVolumes},
-		"mounted read-only":    {mounts(corev1.VolumeSource{NFS: &corev1.NFSVolumeSource{}}, true), ""},
-		"a store of secrets":   {mounts(corev1.VolumeSource{CSI: &corev1.CSIVolumeSource{ReadOnly: new(true)}}, false), ""},
-		"a claim":              {mounts(corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{}}, false), ""},
-		"a live claim":         {mounts(corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "live"}}, false), allowVolumes},
-		"that, read-only":      {mounts(corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "live"}}, true), ""},
-		"Eureka":               {sets("EUREKA_CLIENT_SERVICEURL_DEFAULTZONE", "http://me:FAKE@eureka"), allowRegistry},
-		"Nacos, by an option":  {sets("JAVA_OPTS", "-Dspring.cloud.nacos.discovery.server-addr=FAKE"), allowRegistry},
-		"Consul":               {sets("CONSUL_HTTP_ADDR", "FAKE:8500"), allowRegistry},
-		"a Service of its own": {sets("CONSULTING_URL", "http://eureka-shop"), ""},
+		"NFS":                {mounts(corev1.VolumeSource{NFS: &corev1.NFSVolumeSource{}}, false), allowVolumes},
+		"a bucket":           {mounts(corev1.VolumeSource{CSI: &corev1.CSIVolumeSource{}}, false), allowVolumes},
+		"any other kind":     {mounts(corev1.VolumeSource{ISCSI: &corev1.ISCSIVolumeSource{}}, false), allowVolumes},
+		"mounted read-only":  {mounts(corev1.VolumeSource{NFS: &corev1.NFSVolumeSource{}}, true), ""},
+		"a store of secrets": {mounts(corev1.VolumeSource{CSI: &corev1.CSIVolumeSource{ReadOnly: new(true)}}, false), ""},
+		"a claim":            {mounts(corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{}}, false), ""},
+		"a live claim":       {mounts(corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "live"}}, false), allowVolumes},
+		"that, read-only":    {mounts(corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "live"}}, true), ""},
+		"a registry":         {corev1.PodSpec{}, allowRegistry},
 	} {
 		said := ""
 		r := Request{Tell: func(e event.Event) error { said += e.(event.Notice).Text; return nil }}
 		risks := copies.RisksOf(corev1.PodTemplateSpec{Spec: c.spec}, "live")
+		if c.needs == allowRegistry {
+			risks.Registry = "it may register itself"
+		}
 		err := r.uncopyable(deployed.Target{}, risks)
-		if (err == nil) != (c.needs == "") || err != nil && (!strings.HasSuffix(fault.Message(err), "--allow "+c.needs) || strings.Contains(fault.Message(err), "FAKE")) {
+		if (err == nil) != (c.needs == "") || err != nil && (!strings.HasSuffix(fault.Message(err), "--allow "+c.needs)) {
 			t.Errorf("%s: %v, want it to need %q", name, err, c.needs)
 		}
 		r.Allow = []string{c.needs}

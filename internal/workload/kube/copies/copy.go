@@ -95,15 +95,13 @@ func OpenCopy(
 // hosts that the Pod's settings then name.
 func (k *Copy) chooseSettings(ctx context.Context) error {
 	patch := k.File().Workload.CopyPatch.Reveal()
-	sources := k.SettingSources(ctx, patch != "")
+	sources := k.SettingSources(ctx, true)
 	unpatched := k.Pod().Spec
 	k.podSettings = sources.Resolve(unpatched)
 	if patch != "" {
 		if err := k.patch(patch, sources); err != nil {
 			return fault.BadInput(fmt.Errorf("workload.copy_patch: %w", err))
 		}
-	} else if k.Next() != nil {
-		sources = k.SettingSources(ctx, true) // the address of a database is often in a Secret
 	}
 	k.hosts = k.Hosts(ctx, sources, k.Pod().Spec, unpatched)
 	if err := k.planThrowaways(ctx, sources); err != nil {

@@ -229,3 +229,12 @@ func TestAnImageWithoutAUsableNameIsComparedAfterItsStart(t *testing.T) {
 		t.Error("a tag that has left the live image counts as deployed")
 	}
 }
+
+func TestTheDeployedVersionIsSearchedWithItsSecrets(t *testing.T) {
+	secret := coreObject("Secret", "shop", "web", "data: {EUREKA_URI: aHR0cDovL2U=}")
+	k := releaseInShop{installed: append(runningWeb("image: 'web:1', "+fromSecret, ""), secret)}.mustOpen(t)
+	const want = "it may register itself in Eureka (EUREKA_URI of container app), and then gets live traffic"
+	if got := k.Risks(t.Context()).Registry; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}

@@ -1,16 +1,14 @@
 package copies
 
 import (
-	"fmt"
-	"maps"
-	"regexp"
+	"context"
 	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // PodRisks say what speaks against a copy of a Pod. A text is empty if the Pod shows no such risk.
@@ -21,9 +19,26 @@ type PodRisks struct {
 	Volumes, Registry string
 }
 
-// RisksOf returns the risks of a copy of pod. liveClaims are the claims that the live Pods use.
+// Risks returns what speaks against the copy's Pod.
+func (k *Copy) Risks(ctx context.Context) PodRisks {
+	risks := RisksOf(k.Pod(), k.LiveClaims(ctx)...)
+	registry := k.podSettings.Registry()
+	if k.Pod().Annotations[consulInjection] == "true" {
+		registry = "Consul (annotation " + consulInjection + ")"
+	}
+	if registry != "" {
+		risks.Registry = "it may register itself in " + printable.Line(registry) + ", and then gets live traffic"
+	}
+	return risks
+}
+
+// consulInjection is the annotation by which Consul adds a Pod to its mesh and its catalog.
+const consulInjection = "consul.hashicorp.com/connect-inject"
+
+// RisksOf returns the risks that the spec of a Pod shows without its settings. liveClaims are the claims that the live
+// Pods use.
 func RisksOf(pod corev1.PodTemplateSpec, liveClaims ...string) PodRisks {
-	return PodRisks{kubernetes.Uncopied(pod), sharedVolumes(pod.Spec, liveClaims), registration(pod)}
+	return PodRisks{Uncopied: kubernetes.Uncopied(pod), Volumes: sharedVolumes(pod.Spec, liveClaims)}
 }
 
 // sharedVolumes says to which live data a copy could write; "" if to none. A kind of volume that is not listed here counts as shared.
@@ -46,24 +61,4 @@ func sharedVolumes(spec corev1.PodSpec, liveClaims []string) string {
 		return ""
 	}
 	return "it can write to volume " + strings.Join(names, ", ") + " of the live Pods, and trials kill it on purpose"
-}
-
-// registries matches the settings with which a service announces itself to its callers.
-var registries = regexp.MustCompile(`(?i)eureka[._](client|instance|server|ur[il])|(consul|nacos|zookeeper)[._]discovery|nacos[._](server|addr)|` +
-	`dubbo[._]registry|consul_http_addr|consul\.hashicorp\.com/connect-inject=true`)
-
-// registration says why users could reach a copy without a Service; "" if the Pod shows no sign of that. It can't see what a ConfigMap or
-// the image sets.
-func registration(pod corev1.PodTemplateSpec) string {
-	settings := lists.Map(slices.Sorted(maps.Keys(pod.Annotations)), func(key string) string { return key + "=" + pod.Annotations[key] })
-	for _, c := range kubernetes.LongRunning(pod.Spec) {
-		settings = slices.Concat(settings, c.Command, c.Args)
-		for _, v := range c.Env {
-			settings = append(settings, v.Name+"="+v.Value)
-		}
-	}
-	if sign := registries.FindString(strings.Join(settings, "\n")); sign != "" { // never a value, which may be a secret
-		return fmt.Sprintf("it may register itself (%s), and then gets live traffic", sign)
-	}
-	return ""
 }

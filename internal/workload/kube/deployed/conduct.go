@@ -44,8 +44,12 @@ var (
 		`messenger:consume|rabbitmq:consumer?|kafka-console-consumer(\.sh)?`)
 	anyConsumer      = commandPattern(`(\S*[_.:=/-])?(worker|consumer?)(\.(py|[cm]?js|ts|sh|rb|php|jar|dll))?`)
 	schedulerCommand = commandPattern(`celery( \S+)* (beat|(?-i:-[EP]?BE?)|--beat)|[\w-]*celery[_-]?beat[\w.-]*|` +
-		`(\S*[:_-])?(rq)?scheduler(\.(py|js|sh|rb))?|clockworkd?|` +
+		`airflow scheduler|--with-scheduler|rqscheduler|resque:scheduler|clockworkd?|` +
 		`schedule:(work|run)|crond?|supercronic`)
+	anyScheduler = commandPattern(`(\S*[:_-])?scheduler(\.(py|js|sh|rb))?`)
+	// webServer matches the command of a web server, whose arguments name the application that it serves.
+	webServer = regexp.MustCompile(`\b(php[\d.]* ([^;&|]* )?-S|frankenphp (run|php-server)|rr serve|octane:\w+|` +
+		`gunicorn|uvicorn|hypercorn|granian|puma|deno serve|workerd|wrangler) [^;&|]*`)
 	// noProgram matches the flags whose values name an application, a queue or a host.
 	noProgram = regexp.MustCompile(` (-[AQqnkb]|--(app|queues?|hostname|name|worker-class|scheduler))[ =]\S+`)
 	celeryQ   = regexp.MustCompile(` -q (worker|beat) `)
@@ -61,9 +65,10 @@ var (
 // for the command.
 func (c containerSettings) programWords() string {
 	unquoted := strings.NewReplacer(`"`, " ", `'`, " ").Replace(c.line)
+	unquoted = webServer.ReplaceAllLiteralString(unquoted, "")
 	line := " " + strings.Join(commandWord.FindAllString(unquoted, -1), " ") + " "
 	image, _, _ := strings.Cut(path.Base(c.Image), ":")
-	if len(c.Command) == 0 && !helperName.MatchString(c.Name+image) {
+	if len(c.Command) == 0 && !webServer.MatchString(c.line) && !helperName.MatchString(c.Name+image) {
 		names := " " + c.Name + " " + image + " "
 		setting, _ := c.findBroker(nil, true)
 		namesWorker := strings.Contains(names, "consumer") || celeryWorker.MatchString(names) ||
@@ -90,11 +95,16 @@ func (c containerSettings) detectConsumer() (what string, framework scenarios.Fr
 		return "Sidekiq", scenarios.Sidekiq
 	case otherConsumer.MatchString(words):
 		return "a queue's consumer", "another"
-	case anyConsumer.MatchString(words) || inWeb:
-		return "a worker", ""
+	case inWeb:
+		return "a worker in its web server", ""
+	case anyConsumer.MatchString(words):
+		return workerByName, ""
 	}
 	return "", ""
 }
+
+// workerByName is what detectConsumer returns if only the name of a program, a container or an image speaks of a worker.
+const workerByName = "a worker"
 
 // findBroker returns a description of the first setting that holds the address of a broker outside the Pod, or "" if
 // there is none. kind is the kind of queue, and is empty if Plimsoll does not support the broker. If stores is true,
@@ -150,6 +160,18 @@ func (p PodSettings) UnreadSourcesOfWorkers() []string {
 // that the Pods find each other.
 var callersPort = regexp.MustCompile(`grpc|metrics|prom`)
 
+// monitoringPort matches the names of ports that a worker has too.
+var monitoringPort = regexp.MustCompile(`metrics|prom|health|monitor|status|probe|management|actuator`)
+
+// takesRequests reports whether one of the Services has a port that is not only for monitoring.
+func takesRequests(services []core.Service) bool {
+	return slices.ContainsFunc(services, func(s core.Service) bool {
+		return slices.ContainsFunc(s.Spec.Ports, func(p core.ServicePort) bool {
+			return !monitoringPort.MatchString(cmp.Or(p.Name, p.TargetPort.StrVal))
+		})
+	})
+}
+
 // InferConduct returns what a Pod with the settings p would do besides answering requests, if it ran in place of the
 // Pods of the workload o. services are the Services that select the Pods of o.
 func InferConduct(o objects.Object, p PodSettings, services []core.Service) (c Conduct) {
@@ -158,14 +180,20 @@ func InferConduct(o objects.Object, p PodSettings, services []core.Service) (c C
 	}
 	named := ""
 	for _, container := range p.longRunning() {
-		if what, _ := container.detectConsumer(); what != "" {
+		broker, _ := container.findBroker(p.Services, false)
+		if broker != "" {
+			c.Broker = cmp.Or(c.Broker, broker+" names a broker")
+		}
+		// A name such as worker.js needs a second sign: a place for a queue, or no other source of work.
+		store, _ := container.findBroker(p.Services, true)
+		namesCount := store != "" || !takesRequests(services)
+		if what, _ := container.detectConsumer(); what != "" && (what != workerByName || namesCount) {
 			c.Consumer = cmp.Or(c.Consumer, "container "+container.Name+" runs "+what)
 		}
-		if schedulerCommand.MatchString(container.programWords()) {
+		c.Consumer = cmp.Or(c.Consumer, container.consumerGroup(broker != ""))
+		words := container.programWords()
+		if schedulerCommand.MatchString(words) || (namesCount && anyScheduler.MatchString(words)) {
 			c.Scheduler = cmp.Or(c.Scheduler, "container "+container.Name+" runs a scheduler")
-		}
-		if setting, _ := container.findBroker(p.Services, false); setting != "" {
-			c.Broker = cmp.Or(c.Broker, setting+" names a broker")
 		}
 		for _, s := range container.settings {
 			named += " " + s.value + " "
@@ -188,14 +216,14 @@ func InferConduct(o objects.Object, p PodSettings, services []core.Service) (c C
 	return c
 }
 
-// ConductOf reads the workload t and returns what it does besides answering requests. It reads no Secret. served is
-// true if a Service selects the workload's Pods.
+// ConductOf reads the workload t and returns what it does besides answering requests. served is true if a Service
+// selects the workload's Pods.
 func ConductOf(ctx context.Context, c *kubernetes.Client, t Target) (_ Conduct, served bool, err error) {
 	r := &Reader{cluster: c, original: t}
 	if r.Initial, err = r.readObject(ctx); err != nil {
 		return Conduct{}, false, err
 	}
 	services, err := r.ServicesSelecting(ctx, r.Template())
-	settings := r.SettingSources(ctx, false).Resolve(r.Template().Spec)
+	settings := r.SettingSources(ctx, true).Resolve(r.Template().Spec)
 	return InferConduct(r.Initial, settings, services), len(services) > 0, err
 }
