@@ -1,5 +1,6 @@
 // Package fence keeps the Pods of a test from reaching anything but each other and DNS. This file makes the
-// NetworkPolicies, and probe.go has the programs that show from inside a Pod whether the cluster enforces them.
+// NetworkPolicies, probe.go has the programs that show from inside a Pod whether the cluster enforces them, and
+// plugins.go looks for policies of the network plugin that override them.
 package fence
 
 import (
@@ -106,11 +107,13 @@ func Opens(policy networking.NetworkPolicy, pod labels.Set) bool {
 	return !all(policy.Spec.Egress, allowsOnlyDNS)
 }
 
+// dnsPortNames are the ways in which a policy names the ports of DNS.
+var dnsPortNames = []string{"53", "5353", "dns", "dns-tcp"}
+
 // allowsOnlyDNS reports whether the rule is limited to the ports of DNS, or to the cluster's DNS servers.
 func allowsOnlyDNS(rule networking.NetworkPolicyEgressRule) bool {
 	isDNSPort := func(p networking.NetworkPolicyPort) bool {
-		names := []string{"53", "5353", "dns", "dns-tcp"}
-		return p.Port != nil && p.EndPort == nil && slices.Contains(names, p.Port.String())
+		return p.Port != nil && p.EndPort == nil && slices.Contains(dnsPortNames, p.Port.String())
 	}
 	isDNSServer := func(p networking.NetworkPolicyPeer) bool {
 		return p.PodSelector != nil && p.PodSelector.MatchLabels["k8s-app"] == "kube-dns"

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	core "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
@@ -53,24 +54,32 @@ func (k *Copy) FenceObstacle(ctx context.Context, f Fence) error {
 	return nil
 }
 
-// FenceOpening returns an error if another NetworkPolicy lets a Pod of the test out of the fence with this name, or if
+// FenceOpening returns an error if another policy lets a Pod of the test out of the fence with this name, or if
 // that is not known. Somebody may create such a policy at any time.
 func (k *Copy) FenceOpening(ctx context.Context, name string) error {
 	policies, err := objects.ListAll(ctx, k.Client().Typed.NetworkingV1().NetworkPolicies(k.Target().Namespace).List)
 	if err != nil {
 		return fmt.Errorf("whether another NetworkPolicy opens it is not known: %w", err)
 	}
+	var pods []labels.Set
 	for _, manifest := range k.podManifests() {
 		template, _ := manifest.Template() // it was valid before
+		if template.Annotations[secondNetworks] != "" {
+			return errors.New("a Pod has a second network (" + secondNetworks + "), to which no NetworkPolicy applies")
+		}
 		template.Labels[fence.Label] = name
+		pods = append(pods, template.Labels)
 		for _, policy := range policies.Items {
 			if policy.Name != name && fence.Opens(policy, template.Labels) {
 				return fmt.Errorf("NetworkPolicy %s lets Pods of the test out", policy.Name)
 			}
 		}
 	}
-	return nil
+	return fence.PluginOpening(ctx, k.Client(), k.Target().Namespace, pods)
 }
+
+// secondNetworks is the annotation by which Multus gives a Pod more network interfaces.
+const secondNetworks = "k8s.v1.cni.cncf.io/networks"
 
 // Enclose puts all Pods of the test behind the fence f. Call it before Begin.
 func (k *Copy) Enclose(ctx context.Context, f Fence) (err error) {
@@ -107,8 +116,8 @@ func (k *Copy) enclose(ctx context.Context, manifest objects.Object, f Fence) er
 	}
 	own, _ := pod["initContainers"].([]any)
 	pod["initContainers"] = append([]any{gate}, own...)
-	labels, _ := objects.Path{"spec", "template", "metadata", "labels"}.At(manifest.Object).(map[string]any)
-	labels[fence.Label] = f.Name // newManifest has made the mapping
+	marks, _ := objects.Path{"spec", "template", "metadata", "labels"}.At(manifest.Object).(map[string]any)
+	marks[fence.Label] = f.Name // newManifest has made the mapping
 	return nil
 }
 

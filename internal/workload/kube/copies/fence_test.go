@@ -1,6 +1,7 @@
 package copies
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
@@ -59,5 +60,24 @@ func TestAPolicyForTheJobAloneOpensTheFence(t *testing.T) {
 	err := r.mustOpen(t).FenceOpening(t.Context(), "ours")
 	if err == nil || !strings.Contains(err.Error(), "to-ledger") {
 		t.Errorf("got %v, want the name of the policy", err)
+	}
+}
+
+func TestACopyThatBringsNothingIsFencedToo(t *testing.T) {
+	k := releaseInShop{manifests: []string{webIn("", "args: []")}}.mustOpen(t)
+	f := Fence{Name: "ours", Gate: core.Container{Name: kubernetes.FenceGate}}
+	if err := errors.Join(k.FenceObstacle(t.Context(), f), k.Enclose(t.Context(), f)); err != nil {
+		t.Fatal(err)
+	}
+	if pod := k.Pod(); pod.Labels[fence.Label] != f.Name || pod.Spec.InitContainers[0].Name != f.Gate.Name {
+		t.Errorf("the Pod is %+v", pod)
+	}
+}
+
+func TestASecondNetworkOpensTheFence(t *testing.T) {
+	const patch = `{"metadata": {"annotations": {"` + secondNetworks + `": "storage"}}}`
+	k := releaseInShop{manifests: []string{webIn("", "args: []")}, patch: patch}.mustOpen(t)
+	if err := k.FenceOpening(t.Context(), "ours"); err == nil || !strings.Contains(err.Error(), "second network") {
+		t.Errorf("got %v", err)
 	}
 }
