@@ -67,6 +67,13 @@ rules:
 - {apiGroups: [admissionregistration.k8s.io], resources: [mutatingwebhookconfigurations], verbs: [get, list]}
 # Whether a policy of another namespace, such as a database's, treats a copy like its original; may be left out.
 - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [list]}
+# Whether a policy of the network plugin opens the fence of a test. Only the kinds that the cluster has are needed.
+- {apiGroups: [cilium.io], resources: [ciliumnetworkpolicies, ciliumclusterwidenetworkpolicies], verbs: [list]}
+- {apiGroups: [crd.antrea.io], resources: [networkpolicies, clusternetworkpolicies], verbs: [list]}
+- {apiGroups: [crd.projectcalico.org, projectcalico.org], resources: [networkpolicies, globalnetworkpolicies], verbs: [list]}
+- {apiGroups: [networking.gke.io], resources: [fqdnnetworkpolicies], verbs: [list]}
+- {apiGroups: [networking.k8s.aws], resources: [applicationnetworkpolicies, clusternetworkpolicies], verbs: [list]}
+- {apiGroups: [policy.networking.k8s.io], resources: [adminnetworkpolicies, clusternetworkpolicies], verbs: [list]}
 # Whether Argo CD or Flux would revert a change of the workload itself, or is paused; may be left out.
 - {apiGroups: [argoproj.io], resources: [applications], verbs: [list]}
 - {apiGroups: [kustomize.toolkit.fluxcd.io], resources: [kustomizations], verbs: [get]}

@@ -15,9 +15,9 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 )
 
-// pluginKinds are the resources, by API group, with which a network plugin can allow what a NetworkPolicy does not.
+// PluginKinds are the resources, by API group, with which a network plugin can allow what a NetworkPolicy does not.
 // Kinds that can only deny more are left out, such as BaselineAdminNetworkPolicy and OpenShift's EgressFirewall.
-var pluginKinds = map[string][]string{
+var PluginKinds = map[string][]string{
 	"cilium.io":                {"ciliumnetworkpolicies", "ciliumclusterwidenetworkpolicies"},
 	"crd.antrea.io":            {"networkpolicies", "clusternetworkpolicies"},
 	"crd.projectcalico.org":    {"networkpolicies", "globalnetworkpolicies"},
@@ -48,7 +48,8 @@ func PluginOpening(ctx context.Context, client *kubernetes.Client, namespace str
 		}
 		list, err := objects.ListAll(ctx, objects.StoreOf(client, resource, scope).List)
 		if apierrors.IsForbidden(err) {
-			unread = fmt.Errorf("you may not list %s, and such a policy may open it", resource.GroupResource())
+			unread = fmt.Errorf("you may not list %s, and such a policy may open it "+
+				"(ClusterRole plimsoll-nodes in deploy/rbac.yaml allows the list)", resource.GroupResource())
 			continue // a policy that is known to open it says more
 		}
 		if err != nil {
@@ -64,7 +65,7 @@ func PluginOpening(ctx context.Context, client *kubernetes.Client, namespace str
 	return unread
 }
 
-// servedKinds returns those of pluginKinds that the cluster serves, each in one version.
+// servedKinds returns those of PluginKinds that the cluster serves, each in one version.
 func servedKinds(ctx context.Context, api discovery.DiscoveryInterfaceWithContext) ([]meta.APIResource, error) {
 	groups, err := api.ServerGroupsWithContext(ctx)
 	if err != nil {
@@ -72,7 +73,7 @@ func servedKinds(ctx context.Context, api discovery.DiscoveryInterfaceWithContex
 	}
 	var kinds []meta.APIResource
 	for _, group := range groups.Groups {
-		wanted := slices.Clone(pluginKinds[group.Name])
+		wanted := slices.Clone(PluginKinds[group.Name])
 		for _, version := range group.Versions {
 			if len(wanted) == 0 {
 				break

@@ -3,7 +3,11 @@ package preflight
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes/fence"
 )
 
 // Mode is a way of working that needs the ClusterRole plimsoll-MODE in deploy/rbac.yaml.
@@ -67,7 +71,7 @@ func Rules(m Mode) []Rule {
 				Gives: "the last change of a StatefulSet or DaemonSet, for verify", Optional: true, Seldom: true},
 		}
 	case Nodes:
-		return []Rule{
+		return append([]Rule{
 			{Resources: []string{"nodes"}, Verbs: follow, Cluster: true, Gives: "sizes and versions of the nodes, and whether one is short of memory", Optional: true, Shows: "nodes"},
 			{Group: "admissionregistration.k8s.io", Resources: []string{"mutatingwebhookconfigurations"}, Verbs: look, Cluster: true,
 				Gives: "webhooks that change Pods", Optional: true, Shows: "webhooks"},
@@ -76,7 +80,7 @@ func Rules(m Mode) []Rule {
 				Gives: "network policies of other namespaces that treat a copy differently", Optional: true, Seldom: true},
 			{Group: "kustomize.toolkit.fluxcd.io", Resources: []string{"kustomizations"}, Verbs: []string{"get"}, Cluster: true, Gives: "whether Flux would revert a trial", Optional: true, Shows: "Flux"},
 			{Group: "helm.toolkit.fluxcd.io", Resources: []string{"helmreleases"}, Verbs: []string{"get"}, Cluster: true, Gives: "whether Flux would revert a trial", Optional: true, Shows: "Flux"},
-		}
+		}, pluginPolicyRules()...)
 	case Tune:
 		return tuneRules(follow)
 	case Copy:
@@ -188,4 +192,13 @@ func agentRules(m Mode) []Rule {
 func namespaceRule() Rule {
 	return Rule{Resources: []string{"namespaces"}, Verbs: []string{"get"},
 		Gives: "the annotations of the namespace", Optional: true, Seldom: true}
+}
+
+// pluginPolicyRules are for the policies of network plugins. A fence is not proven while one of them can't be listed.
+func pluginPolicyRules() (all []Rule) {
+	for _, group := range slices.Sorted(maps.Keys(fence.PluginKinds)) {
+		all = append(all, Rule{Group: group, Resources: fence.PluginKinds[group], Verbs: []string{"list"}, Cluster: true,
+			Gives: "the proof that no policy of the network plugin opens a fence", Optional: true, Seldom: true})
+	}
+	return all
 }

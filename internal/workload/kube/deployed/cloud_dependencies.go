@@ -107,7 +107,7 @@ func (p PodSettings) cloudDependencies() (all []string) {
 		}
 	}
 	for _, v := range p.Volumes {
-		if v.CSI != nil && v.CSI.Driver == "secrets-store.csi.k8s.io" {
+		if v.CSI != nil && v.CSI.Driver == vaultDriver {
 			all = append(all, "a vault in volume "+v.Name)
 		} else if v.CSI != nil && bucketDriver.MatchString(v.CSI.Driver) {
 			all = append(all, "a bucket in volume "+v.Name)

@@ -66,7 +66,7 @@ var (
 		`(?:[?;]\w+=|["']?\s|["'][,}\]])`)
 	// webPort matches the start of a URL that has a usual port of a web server, and a path.
 	webPort       = regexp.MustCompile(`^[\w.-]+:(80|443|[3589]000|[89]443|808\d)/`)
-	hostParameter = regexp.MustCompile(`(?i)[?&;](?:host|hostaddr|servername)=([^&;"']+)`)
+	hostParameter = regexp.MustCompile(`(?i)[?&;(](?:host|hostaddr|servername)=([^&;"')]+)`)
 	wordWithLogin = regexp.MustCompile(`[^\s";]*@[^\s";]*`)
 	// dsnHost matches the end of a DSN without a scheme, such as user:password@tcp(db:3306)/shop.
 	dsnHost = regexp.MustCompile(`@(?:tcp\(([^()@]+)\)|(?://)?([\w$.-]+:\d+)|(?://)?([\w$.-]+)/\w)[^@]*$`)
@@ -84,7 +84,7 @@ var (
 	hostInCommand = regexp.MustCompile(`\b(?:(?:nc|ncat|netcat|telnet)(?: +-\w+(?: +\d+)?)*|replicaof|slaveof|` +
 		`sentinel monitor \S+)[ =]+["']?([\w$.-]+)["']? +["']?[\d$]|` +
 		`\b(?:mysql|mariadb|psql|pg_|(?:create|drop)db|mongo)[^;&|]* -h["']?([\w$.-]+)|` +
-		`(?:^|\s)-h([\w-]+\.[\w.-]+)|` +
+		`^(?i:host(?:name)?) +["']?([\w$.-]+)["';]*$|(?:^|\s)-h([\w-]+\.[\w.-]+)|` +
 		`(?:\b(?:until|while|if)|!|\(|^) *(?:nslookup|getent a?hosts) +(?:-\S+ +)*([\w$.-]+)`)
 	// cloudSQLInstance matches PROJECT:REGION:INSTANCE, by which the Cloud SQL proxy finds a database.
 	cloudSQLInstance = regexp.MustCompile(`\b[a-z][a-z0-9-]+:[a-z]+-[a-z]+\d+:[a-z][a-z0-9-]*`)
@@ -102,6 +102,7 @@ func hostsIn(name, text string, secret bool) []string {
 	}
 	var found []string
 	listName := name
+	text = xmlProperty.ReplaceAllString(escapedURL.Replace(text), " $1=")
 	for line := range strings.Lines(unknownReference.ReplaceAllLiteralString(text, "$")) {
 		line = strings.TrimSpace(line)
 		if item, isItem := strings.CutPrefix(line, "- "); isItem {
@@ -123,6 +124,13 @@ func hostsIn(name, text string, secret bool) []string {
 	}
 	return hosts
 }
+
+var (
+	// escapedURL undoes the escapes that Java's properties and PHP's JSON put into a URL.
+	escapedURL = strings.NewReplacer(`\:`, ":", `\/`, "/")
+	// xmlProperty matches the start of a pair such as <property name="host" value="db"/>.
+	xmlProperty = regexp.MustCompile(`\s(?:name|key)="([\w.:-]+)"\s+value=`)
+)
 
 // nameInWords returns the name of a setting as words in lower case, so that DB_HOST and dbHost are both "db host".
 func nameInWords(name string) string {
@@ -276,10 +284,13 @@ func hostsInValue(name, text string, secret bool) []string {
 }
 
 // hostsByForm returns the words of a line that are hosts whatever their setting is called: a name in a cluster or in a
-// common domain, and a name with a port. In a Secret the port has to be a well-known one, because admin:1234 may be a
-// user with a password.
+// common domain, a name with a port, and a private IP address that is the whole line. In a Secret the port has to be a
+// well-known one, because admin:1234 may be a user with a password.
 func hostsByForm(line string, secret bool) []string {
 	var hosts []string
+	if m := address.FindStringSubmatch(line); m != nil && net.ParseIP(m[1]+m[2]).IsPrivate() {
+		hosts = append(hosts, m[1]+m[2])
+	}
 	for _, m := range hostInCommand.FindAllStringSubmatch(line, -1) {
 		hosts = append(hosts, strings.Join(m[1:], ""))
 	}

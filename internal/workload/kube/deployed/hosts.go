@@ -190,7 +190,7 @@ func (p PodSettings) namedHosts() (all []namedHost) {
 		isScript := func(argument string) bool { return strings.Contains(argument, "\n") }
 		words := slices.DeleteFunc(slices.Concat(c.Command, c.Args), isScript)
 		add("", podSetting{container: c.Name, value: strings.Join(words, " ")}) // for --replicaof HOST PORT
-		for _, s := range c.files {
+		for _, s := range slices.Concat(c.files, c.otherCommands()) {
 			add(s.name, s)
 		}
 	}
@@ -326,5 +326,5 @@ func (p PodSettings) SettingForService(service string) (description string, foun
 			}
 		}
 	}
-	return "", false
+	return p.settingForServer(service)
 }

@@ -7,7 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	core "k8s.io/api/core/v1"
 	"sigs.k8s.io/yaml"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // option is a name with a value, wherever a container gets it. KAFKA_GROUP_ID=a, -Dkafka.group.id=a and the same key in
@@ -83,4 +86,25 @@ func readTree(name string, value any, found func(name, value string)) {
 	default:
 		found(name, fmt.Sprint(value))
 	}
+}
+
+// serverRole matches the names of options, besides those of mayHoldHostName, that may hold the name of a server.
+var serverRole = regexp.MustCompile(`\b(writer|reader|master|store|storage|backend|datasource)$`)
+
+// settingForServer returns the place of an option such as DATABASE=orders-db, whose value is the name of a Service with
+// the port of a database, a cache or a broker. Without that Service, such a value is only a word.
+func (p PodSettings) settingForServer(name string) (place string, found bool) {
+	service, _ := lists.Find(p.Services, func(s core.Service) bool { return s.Name == name })
+	if !HasServerPort(service) {
+		return "", false
+	}
+	for _, c := range p.containers {
+		for _, o := range c.options() {
+			mayBeServer := mayHoldHostName.MatchString(o.name) || serverRole.MatchString(o.name)
+			if mayBeServer && namesService(upTo(o.value, "/"), service) {
+				return o.setting.String(), true
+			}
+		}
+	}
+	return "", false
 }

@@ -8,7 +8,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	core "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -157,7 +156,11 @@ func (r *Reader) SettingSources(ctx context.Context, secrets bool) SettingSource
 		case !secret:
 			m, err := api.ConfigMaps(namespace).Get(ctx, name, meta.GetOptions{})
 			if errs[key] = err; err == nil {
-				data[key] = m.Data
+				data[key] = map[string]string{}
+				maps.Copy(data[key], m.Data)
+				for name, value := range m.BinaryData {
+					data[key][name] = string(value)
+				}
 			}
 		case secrets:
 			s, err := api.Secrets(namespace).Get(ctx, name, meta.GetOptions{})
@@ -255,6 +258,8 @@ func (c *containerSettings) addVariables(read readSource, namespace string) {
 		known := false
 		if ref != nil {
 			data, known = read(secret, ref.Name, ref.Optional)
+		} else if mayHideHost(v) {
+			c.unread = append(c.unread, "variable "+v.Name)
 		}
 		if !known { // the source tells one unread value from another
 			set(v.Name, podSetting{value: fmt.Sprintf("$(%x)", v.ValueFrom.String()), unread: true})
@@ -262,6 +267,18 @@ func (c *containerSettings) addVariables(read readSource, namespace string) {
 			set(v.Name, podSetting{value: value, secret: secret, source: sourceName(secret, ref.Name), key: ref.Key})
 		}
 	}
+}
+
+// mayHideHost reports whether a variable that comes from neither a ConfigMap nor a Secret may name a dependency. A file
+// may hold anything, and so may a source that only a newer Kubernetes knows. Labels and annotations mostly tell the
+// Pod's monitoring what the Pod is called, so they count only under a name such as DB_HOST.
+func mayHideHost(v core.EnvVar) bool {
+	if field := v.ValueFrom.FieldRef; field != nil {
+		name := nameInWords(v.Name)
+		isAddress := hostName.MatchString(name) || (mayHoldHostName.MatchString(name) && !ownName.MatchString(v.Name))
+		return isAddress && strings.Contains(field.FieldPath, "[")
+	}
+	return v.ValueFrom.ResourceFieldRef == nil
 }
 
 var (
@@ -330,6 +347,9 @@ func (c *containerSettings) addWords() {
 	}
 }
 
+// vaultDriver is the CSI driver whose volumes are dependencies in a cloud, and not unread sources.
+const vaultDriver = "secrets-store.csi.k8s.io"
+
 // addFiles adds to c.settings those lines of the volume's ConfigMaps and Secrets that may hold an address. It also
 // adds the whole files to c.files, and appends the text of the ConfigMaps to c.configMaps.
 func (c *containerSettings) addFiles(v core.Volume, read readSource) {
@@ -337,7 +357,7 @@ func (c *containerSettings) addFiles(v core.Volume, read readSource) {
 		data, _ := read(secret, name, optional)
 		for _, file := range slices.Sorted(maps.Keys(data)) {
 			item, isListed := lists.Find(items, func(i core.KeyToPath) bool { return i.Key == file })
-			if !utf8.ValidString(data[file]) || (len(items) > 0 && !isListed) {
+			if isBinary := strings.ContainsRune(data[file], 0); isBinary || (len(items) > 0 && !isListed) {
 				continue
 			}
 			c.files = append(c.files, podSetting{
@@ -371,10 +391,31 @@ func (c *containerSettings) addFiles(v core.Volume, read readSource) {
 		add(false, m.Name, m.Items, m.Optional)
 	} else if s := v.Secret; s != nil {
 		add(true, s.SecretName, s.Items, s.Optional)
+	} else if v.CSI != nil && strings.Contains(v.CSI.Driver, "secret") && v.CSI.Driver != vaultDriver {
+		c.unread = append(c.unread, "volume "+v.Name)
 	}
 	for _, source := range sources {
 		if p := cmp.Or((*core.ConfigMapProjection)(source.Secret), source.ConfigMap); p != nil {
 			add(source.Secret != nil, p.Name, p.Items, p.Optional)
 		}
 	}
+}
+
+// otherCommands returns a setting for each command that the kubelet runs in the container: those of the probes, and
+// that of the hook postStart. A copy has no hook preStop.
+func (c containerSettings) otherCommands() (all []podSetting) {
+	add := func(name string, action *core.ExecAction) {
+		if action != nil {
+			all = append(all, podSetting{container: c.Name, name: name, value: strings.Join(action.Command, " ")})
+		}
+	}
+	for _, probe := range []*core.Probe{c.StartupProbe, c.ReadinessProbe, c.LivenessProbe} {
+		if probe != nil {
+			add("a probe", probe.Exec)
+		}
+	}
+	if c.Lifecycle != nil && c.Lifecycle.PostStart != nil {
+		add("postStart", c.Lifecycle.PostStart.Exec)
+	}
+	return all
 }
