@@ -3,6 +3,7 @@ package cluster
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -21,6 +22,9 @@ import (
 // unless a mesh needs the Service: then there are many connections.
 func (t *copyTrials) throughService(load runner.LoadFunc) runner.LoadFunc {
 	return func(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
+		if t.inMesh && t.lacksService() && plan.Traffic.Queue == nil {
+			return loadgen.Result{}, errors.New("no load was sent, because it might reach the live Pods. " + serviceAdvice)
+		}
 		if plan.Traffic.FollowRedirects {
 			plan.OwnHosts = t.publicHosts(ctx)
 		}
@@ -46,9 +50,6 @@ const mostUnreached = 2
 func (t *copyTrials) checkReached(o *trial.Observation) {
 	why := noSignOfLoad(*o, t.copy.File().Traffic.Protocol)
 	blind := o.Load != nil && len(o.Invalid)+len(o.Kills) == 0 && len(o.Containers) > 0 && o.Containers[0].PodReceived == nil
-	if why == "" && blind && t.inMesh && t.copy.Address() == "" {
-		why = "a mesh may have sent the load to the live Pods, and the metrics don't say what the copy received"
-	}
 	if why == "" {
 		if t.unreached = nil; blind {
 			const unseen = "whether the load reached the copy could not be checked: the metrics lack container_network_receive_bytes_total"
@@ -61,9 +62,15 @@ func (t *copyTrials) checkReached(o *trial.Observation) {
 	o.Invalid, t.unreached = append(o.Invalid, doubt), append(t.unreached, doubt)
 }
 
+// lacksService reports whether the load comes from Pods, and the copy has no Service for them.
+func (t *copyTrials) lacksService() bool { return t.route.FromPods && t.copy.Address() == "" }
+
+const serviceAdvice = "A service mesh routes by the Host header. " +
+	"Let the copy have a Service of its own: apply deploy/rbac.yaml of this release"
+
 func (t *copyTrials) reachAdvice() string {
-	if t.copy.Address() == "" && t.route.FromPods {
-		return "A service mesh routes by the Host header. Let the copy have a Service of its own: apply deploy/rbac.yaml of this release"
+	if t.lacksService() {
+		return serviceAdvice
 	}
 	return "Check what answers instead: a proxy, a service mesh that routes by the Host header, or an address that traffic.command has of its own"
 }

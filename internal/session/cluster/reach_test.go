@@ -2,10 +2,13 @@ package cluster
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
+	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -32,6 +35,22 @@ func TestNoSignOfLoad(t *testing.T) {
 		o := trial.Observation{Seconds: c.seconds, Kills: c.kills, Containers: []trial.ContainerUse{{PodReceived: c.received, CPU: c.cores}}}
 		if got := noSignOfLoad(o, cmp.Or(c.protocol, scenarios.HTTP1)); !strings.Contains(got, c.says) || c.says == "" && got != "" {
 			t.Errorf("%s: %q, want %q", name, got, c.says)
+		}
+	}
+}
+
+func TestNoLoadEntersAMeshWithoutAServiceForTheCopy(t *testing.T) {
+	for _, inMesh := range []bool{false, true} {
+		trials := &copyTrials{copy: &copies.Copy{}, inMesh: inMesh}
+		trials.route.FromPods = true
+		isSent := false
+		load := trials.throughService(func(context.Context, loadgen.Plan) (loadgen.Result, error) {
+			isSent = true
+			return loadgen.Result{}, nil
+		})
+		_, err := load(t.Context(), loadgen.Plan{Addresses: []string{"127.0.0.1:1"}})
+		if isSent == inMesh || (err != nil) != inMesh {
+			t.Errorf("in a mesh: %t; the load is sent: %t; %v", inMesh, isSent, err)
 		}
 	}
 }

@@ -23,7 +23,6 @@ import (
 
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/tier"
-	"github.com/plimsoll/plimsoll/trial"
 )
 
 // meshed is the sidecar that a mesh's webhook would add to a Pod. It becomes ready when it has been told the Services.
@@ -53,8 +52,8 @@ func TestStrictMesh(t *testing.T) {
 	})
 }
 
-// Without the right to create a Service the mesh sends the hits to the live Pods. The idle copy does not pass, and the run ends.
-func TestLoadElsewhereIsVoid(t *testing.T) {
+// Without the right to create a Service, the mesh would send the hits to the live Pods. So the run sends none.
+func TestMeshWithoutAServiceGetsNoLoad(t *testing.T) {
 	tier.E2E(t)
 	t.Parallel()
 	s := newMeshSite(t, file{Trials: 3, Rate: 50, For: time.Minute, Time: 20 * time.Minute})
@@ -69,10 +68,8 @@ func TestLoadElsewhereIsVoid(t *testing.T) {
 		t.Fatal(err)
 	}
 	code, printed := s.tuneByJob(t, "--pod-template", "template.yaml", "--metrics", "reader")
-	r := s.report(t, printed)
-	if code != 3 || s.liveHits(t) == 0 || !strings.Contains(printed, "the load goes to the address of the copy's Pod") || len(r.Trials) == 0 || len(r.Trials) > 2 ||
-		!r.Trials[0].Observation.Has(trial.NotReached) || r.Trials[0].Verdict.Judgement != trial.Inconclusive {
-		t.Errorf("code %d, and the live Pods got %d requests: %s\n%s", code, s.liveHits(t), brief(r), printed)
+	if code != 3 || s.liveHits(t) > 0 || !strings.Contains(printed, "no load was sent") {
+		t.Errorf("code %d, and the live Pods got %d requests\n%s", code, s.liveHits(t), printed)
 	}
 }
 
