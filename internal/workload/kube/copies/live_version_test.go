@@ -132,6 +132,8 @@ func TestWhatMakesACopyDiffer(t *testing.T) {
 	live := append(runningWeb(stored, "imageID: 'docker.io/library/web@"+liveDigest+"'"), settings("b"))
 	loaded := append(runningWeb(stored, "imageID: '"+liveDigest+"'"), settings("b"))
 	same := []string{workloadWith("Deployment", written), settings("b")}
+	const primary = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: web-primary, namespace: shop,
+  ownerReferences: [{apiVersion: flagger.app/v1beta1, kind: Canary, controller: true}]}}`
 	job := "{apiVersion: batch/v1, kind: Job, metadata: {name: migrate}, spec: {template: " +
 		templateWith("image: tool") + "}}"
 	for _, c := range []struct {
@@ -143,6 +145,7 @@ func TestWhatMakesACopyDiffer(t *testing.T) {
 		{releaseInShop{installed: live, manifests: same}, ""},
 		{releaseInShop{installed: loaded, manifests: same}, "the tag web:1 may name a new image"},
 		{releaseInShop{manifests: same}, "it is not deployed"},
+		{releaseInShop{installed: append(live[:4:4], primary)}, "Flagger may not have promoted it to deploy/web-primary"},
 		{releaseInShop{installed: live[:2]}, "it has no Pod that shows which version is deployed"},
 		{releaseInShop{installed: live, manifests: []string{same[0], settings("c")}}, "the manifests change ConfigMap web"},
 		{releaseInShop{installed: live, images: map[string]string{"app": "web:2"}},

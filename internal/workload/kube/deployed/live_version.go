@@ -28,6 +28,9 @@ func (r *Reader) ReadLiveVersion(ctx context.Context) LiveVersion {
 	if r.undeployed {
 		return LiveVersion{Differs: "it is not deployed"}
 	}
+	if primary, found := PrimaryOf(ctx, r.cluster, r.original); found {
+		return LiveVersion{Differs: "Flagger may not have promoted it to " + primary.String()}
+	}
 	pods, err := r.LivePods(ctx)
 	if err != nil {
 		return LiveVersion{Differs: "what its Pods run is not known: " + err.Error()}
