@@ -19,9 +19,10 @@ func (a *app) agentConnectionsCommand() *cobra.Command {
 		Short: "Write the connections that were opened in this Pod to standard output, once a second",
 		Args:  cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
+			var sockets connections.Sockets
 			rows, tick := wire.NewRowWriter(unmuted(a.Out)), time.Tick(time.Second)
 			for {
-				all, err := connections.Opened()
+				all, err := sockets.Opened()
 				if err != nil {
 					return err
 				}

@@ -29,7 +29,7 @@ func (a *app) agentSidecarCommand() *cobra.Command {
 			case first:
 				return sidecar.RunInEngine(c.Context(), containers[0], wire.NewRowWriter(unmuted(a.Out)).Write)
 			case job:
-				return sidecar.RunForJob(c.Context(), containers, wire.NewRowWriter(unmuted(a.Out)).Write)
+				return sidecar.RunForJob(c.Context(), containers, options, wire.NewRowWriter(unmuted(a.Out)).Write)
 			}
 			return sidecar.Run(c.Context(), containers, options, wire.NewRowWriter(unmuted(a.Out)).Write)
 		},

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/display/livepage"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
@@ -35,16 +36,7 @@ func (o *clusterOptions) register(f *pflag.FlagSet, s *session.Config) {
 	f.BoolVarP(&s.Yes, "yes", "y", false, "kubernetes: do not ask for confirmation")
 	f.StringVar(&o.dryRun, "dry-run", "", "kubernetes: print the changes that the run would begin with, and validate them on the API `server`; changes nothing")
 	f.BoolVar(&c.Live, "live", false, "kubernetes: test the workload itself, which may serve live traffic, instead of a copy")
-	f.StringSliceVar(&c.Allow, "allow", nil, "accept these `risks`. In a cluster: system (the cluster itself needs the workload), "+
-		"volumes (the copy can write to live data), registry (the copy joins service discovery), "+
-		"consumer (the copy may take real messages), scheduler (the copy starts periodic tasks), broker (a worker's copy connects to the live broker), "+
-		"stateful (the copy may join the live Pods, or is a second instance of a singleton), "+
-		"migration (a version that is not deployed may migrate the database), "+
-		"shared (a test with --with runs without its fence, and may use and migrate shared dependencies), "+
-		"host=NAME (the copy may reach this host, which the manifests bring for another namespace), "+
-		"repeat (each trial repeats the work of a Job). "+
-		"With --live: gitops (you have paused Argo CD or Flux), scale-down (the test scales your live workload down to workload.replicas of the scenario file). "+
-		"For a local worker: consumer. With a Compose file: volumes (your own folders and external volumes, instead of copies), networks (host or external), privileged (access to the host)")
+	f.StringSliceVar(&c.Allow, "allow", nil, allow.Help())
 	f.StringVar(&c.Image, "image", "", imageHelp)
 	f.StringVar(&c.PodTemplate, "pod-template", "", podTemplateHelp)
 	f.StringVar(&c.Counters, "metrics", cluster.Auto, "kubernetes: `source` of CPU and memory metrics: sidecar, "+

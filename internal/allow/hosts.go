@@ -35,18 +35,24 @@ type List struct {
 	// Hosts are the accepted names. There is no wildcard, because a pipeline would then accept the hosts of future pull
 	// requests too.
 	Hosts []string
-	// All is true with --allow shared.
-	All bool
+	// All is true with --allow shared, and Unfenced with --allow unfenced, which accepts no host.
+	All, Unfenced bool
 }
 
 // NewList returns the list that the key workload.hosts and the words of --allow make together.
 func NewList(hosts, words []string) List {
-	l := List{Hosts: slices.Clone(hosts), All: slices.Contains(words, Shared)}
+	l := List{Hosts: slices.Clone(hosts), All: slices.Contains(words, Shared), Unfenced: slices.Contains(words, Unfenced)}
 	for _, word := range words {
 		if name, isHost := strings.CutPrefix(word, Host); isHost {
 			l.Hosts = lists.AppendNew(l.Hosts, name)
 		}
 	}
+	return l
+}
+
+// With returns a list that accepts these dependencies too.
+func (l List) With(more []Dependency) List {
+	l.Hosts = lists.AppendNew(slices.Clone(l.Hosts), Names(more)...)
 	return l
 }
 

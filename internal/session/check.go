@@ -267,7 +267,7 @@ func (c *check) checkNodesOfBaseline(r *run) error {
 // describe adds to the report of a check what its trials do not say, and the command that may follow.
 func (c *check) describe(r *run, report *reports.Run) {
 	verdict := report.Check
-	if r.bed.Agreement.Fenced && r.bed.OutsideCalls != nil && verdict.Change != nil {
+	if r.bed.Agreement.Sharing.IsFenced() && r.bed.OutsideCalls != nil && verdict.Change != nil {
 		verdict.Change.OutsideFence = strings.Join(r.bed.OutsideCalls(), "; ")
 	}
 	if lack := r.lackOf(verdict.Judgement == trial.Pass, report.Trials); lack != trial.LacksData {

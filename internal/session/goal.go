@@ -11,7 +11,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/executable"
 	"github.com/plimsoll/plimsoll/internal/fault"
-	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -28,9 +27,9 @@ func (r *run) makeGoal(ctx context.Context) error {
 	}
 	if r.Learned == nil { // learned traffic is saved before the plan
 		r.subject.Save(r.Tell)
+		r.SaveHosts(r.subject, r.bed.AcceptedHosts)
 	}
-	r.SaveHosts(r.subject, r.bed.AcceptedHosts)
-	r.SaveRisks(r.subject.Path, cluster.RisksForJob(r.bed.Agreement))
+	r.SaveRisks(r.subject.Path, r.bed.Agreement.Risks)
 	if err := r.readProduction(ctx); err != nil {
 		return err
 	}

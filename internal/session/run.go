@@ -77,6 +77,9 @@ func (s *session) runOn(ctx context.Context, bed *testbed.Testbed, tested *subje
 ) (_ *Result, err error) {
 	defer func() { err = errors.Join(err, bed.Close()) }()
 	r := s.newRun(tested, c.plan(), bed)
+	if s.Learned != nil { // the trials may write the scenario file again, with fewer routes
+		defer s.SaveHosts(tested, bed.AcceptedHosts)
+	}
 	if err := r.makeGoal(ctx); err != nil {
 		return nil, err
 	}

@@ -29,7 +29,7 @@ func planSecondCopy(trials *cluster.Trials, before subject.Before) {
 func (r *run) fitsSecondCopy(before subject.Before) bool {
 	t := before.Subject.File.Traffic
 	sharesState := t.Login != nil || len(t.Setup)+len(t.Teardown) > 0
-	return before.Subject.InCluster() && t.Queue == nil && (!sharesState || r.bed.SharesNothing)
+	return before.Subject.InCluster() && t.Queue == nil && (!sharesState || r.bed.Agreement.Sharing.SharesNothing())
 }
 
 // secondCopy gives a check the testbed of the version before, and keeps the run log of that version.

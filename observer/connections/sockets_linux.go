@@ -26,12 +26,12 @@ const (
 )
 
 // Opened are the TCP connections that were opened in this network namespace, not accepted.
-func Opened() ([]Connection, error) { return outgoingIn(1<<established | 1<<synSent) }
+func (s *Sockets) Opened() ([]Connection, error) { return s.outgoingIn(1<<established | 1<<synSent) }
 
 // Lingering returns the peers of the connections that this network namespace has opened, and closed within the last
 // minute. Such a connection may have been too short for Opened. It is missing here if the peer closed it first.
-func Lingering() (peers []netip.AddrPort, err error) {
-	all, err := outgoingIn(1 << timeWait)
+func (s *Sockets) Lingering() (peers []netip.AddrPort, err error) {
+	all, err := s.outgoingIn(1 << timeWait)
 	for _, c := range all {
 		peers = append(peers, c.To)
 	}
@@ -40,7 +40,7 @@ func Lingering() (peers []netip.AddrPort, err error) {
 }
 
 // outgoingIn returns the outgoing connections whose state has its bit set in states.
-func outgoingIn(states uint32) ([]Connection, error) {
+func (s *Sockets) outgoingIn(states uint32) ([]Connection, error) {
 	var all []entry
 	var errs []error
 	for _, family := range []byte{unix.AF_INET, unix.AF_INET6} {
@@ -56,7 +56,7 @@ func outgoingIn(states uint32) ([]Connection, error) {
 			return true
 		}))
 	}
-	return outgoing(all), errors.Join(errs...)
+	return s.outgoing(all), errors.Join(errs...)
 }
 
 // entry is a socket.
@@ -67,16 +67,18 @@ type entry struct {
 }
 
 // outgoing leaves out those that a listening socket accepted.
-func outgoing(all []entry) []Connection {
-	served := map[uint16]bool{}
+func (s *Sockets) outgoing(all []entry) []Connection {
+	if s.served == nil {
+		s.served = map[uint16]bool{}
+	}
 	for _, e := range all {
 		if e.state == listen {
-			served[e.from.Port()] = true
+			s.served[e.from.Port()] = true
 		}
 	}
 	var out []Connection
 	for _, e := range all {
-		if e.state != listen && !served[e.from.Port()] {
+		if e.state != listen && !s.served[e.from.Port()] {
 			out = append(out, e.Connection)
 		}
 	}

@@ -3,6 +3,7 @@ package connections
 import (
 	"io"
 	"net"
+	"net/netip"
 	"slices"
 	"testing"
 	"time"
@@ -99,4 +100,39 @@ func FuzzDecode(f *testing.F) {
 			t.Error("a listening socket waits")
 		}
 	})
+}
+
+// An overloaded server is killed by its liveness probe, and the connections of its clients stay for a while.
+func TestTheClientOfAServerThatHasEndedIsNoDependency(t *testing.T) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	client, err := net.Dial("tcp", listener.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	accepted, err := listener.Accept()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var sockets Sockets
+	look := func(when string) {
+		opened, err := sockets.Opened()
+		peers, wrong := sockets.Lingering()
+		for _, c := range opened {
+			peers = append(peers, c.To)
+		}
+		isClient := func(peer netip.AddrPort) bool { return peer.String() == client.LocalAddr().String() }
+		if err != nil || wrong != nil || slices.ContainsFunc(peers, isClient) {
+			t.Errorf("%s, the peers are %v (%v, %v), and the client is %v", when, peers, err, wrong, client.LocalAddr())
+		}
+	}
+	look("while the server listens")
+	listener.Close()
+	look("while it shuts down")
+	accepted.Close()
+	client.Close()
+	look("after its end")
 }

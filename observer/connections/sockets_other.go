@@ -8,10 +8,10 @@ import (
 )
 
 // Opened returns an error: only Linux shows them.
-func Opened() ([]Connection, error) { return nil, errors.ErrUnsupported }
+func (*Sockets) Opened() ([]Connection, error) { return nil, errors.ErrUnsupported }
 
 // Closed returns an error too.
 func Closed() ([]netip.Addr, error) { return nil, errors.ErrUnsupported }
 
 // Lingering returns an error too.
-func Lingering() ([]netip.AddrPort, error) { return nil, errors.ErrUnsupported }
+func (*Sockets) Lingering() ([]netip.AddrPort, error) { return nil, errors.ErrUnsupported }

@@ -21,6 +21,14 @@ type Connection struct {
 	Received uint32 `json:"received"`
 }
 
+// Sockets reads the TCP sockets of this network namespace, for one goroutine. It remembers each port that has been
+// listened on, because the connections that a server has accepted outlive a server that is killed or shuts down. Their
+// clients would otherwise be taken for its dependencies.
+type Sockets struct{ served map[uint16]bool }
+
+// Opened is Sockets.Opened for a single look.
+func Opened() ([]Connection, error) { return new(Sockets).Opened() }
+
 // Moment has all of them at one time.
 type Moment struct {
 	At          time.Time

@@ -16,8 +16,8 @@ const dnsPort = 53
 // lookForBypass returns the connections that the Pod has opened, and the peers outside the Pod to which another process
 // than this one is connected. A connection counts if it was open both before and after this process listed its own
 // sockets, because the relay may open or close one at any time.
-func lookForBypass() (opened []connections.Connection, direct []netip.AddrPort) {
-	earlier, _ := connections.Opened() // the first trial has shown that they can be read
+func lookForBypass(sockets *connections.Sockets) (opened []connections.Connection, direct []netip.AddrPort) {
+	earlier, _ := sockets.Opened() // the first trial has shown that they can be read
 	ofOthers := map[uint32]bool{}
 	for _, c := range earlier {
 		ofOthers[c.Inode] = true
@@ -26,7 +26,7 @@ func lookForBypass() (opened []connections.Connection, direct []netip.AddrPort) 
 	for _, inode := range own {
 		delete(ofOthers, inode)
 	}
-	opened, _ = connections.Opened()
+	opened, _ = sockets.Opened()
 	inPod := podAddresses()
 	for _, c := range opened {
 		isOutside := !c.To.Addr().IsLoopback() && !slices.Contains(inPod, c.To.Addr())

@@ -22,7 +22,8 @@ func (g *log) addContacts(r row) {
 		return
 	}
 	for _, c := range r.Connections {
-		g.contacts[c.To] = true
+		hasAnswered := !c.Waiting || c.Sent+c.Received > 0 // a connection waits, with no data, while it is being opened
+		g.contacts[c.To] = g.contacts[c.To] || hasAnswered
 	}
 	for _, peer := range r.Lingering {
 		g.contacts[peer] = true
@@ -37,23 +38,56 @@ func (g *log) addContacts(r row) {
 func (l *Logs) Contacts(t observer.Target) (all []netip.AddrPort, known bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	contacts := l.logOf(t).contacts
-	all = slices.SortedFunc(maps.Keys(contacts), netip.AddrPort.Compare)
-	slices.Reverse(all) // an address comes with its port first
-	return all, contacts != nil
+	c := contactsOf(l.logOf(t))
+	return c.All, c.Known
+}
+
+// Contacts holds what the sidecars have seen of the connections of their Pods.
+type Contacts struct {
+	// All are the peers as Logs.Contacts has them, and Reached are those of them that have answered.
+	All, Reached []netip.AddrPort
+	Hosts        Hosts
+	// Known is false if no sidecar has reported connections.
+	Known bool
+}
+
+// contactsOf returns the contacts in these logs.
+func contactsOf(logs ...*log) Contacts {
+	c := Contacts{Hosts: Hosts{}}
+	hasAnswered := map[netip.AddrPort]bool{}
+	for _, g := range logs {
+		c.Known = c.Known || g.contacts != nil
+		for peer, answered := range g.contacts {
+			hasAnswered[peer] = hasAnswered[peer] || answered
+		}
+		for name, addresses := range g.hosts {
+			c.Hosts[name] = lists.AppendNew(c.Hosts[name], addresses...)
+		}
+	}
+	c.All = slices.SortedFunc(maps.Keys(hasAnswered), netip.AddrPort.Compare)
+	slices.Reverse(c.All) // an address comes with its port first
+	c.Reached = slices.DeleteFunc(slices.Clone(c.All), func(peer netip.AddrPort) bool { return !hasAnswered[peer] })
+	return c
+}
+
+// AllContacts returns the contacts of all Pods whose logs are followed. It may be called while Pods are replaced.
+func (l *Logs) AllContacts() Contacts {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return contactsOf(slices.Collect(maps.Values(l.logs))...)
 }
 
 // readTime is how long ReadContacts reads a log.
 const readTime = time.Second
 
-// ReadContacts returns the contacts of t's Pod and the addresses of its hosts from the whole log of its sidecar. That
-// log is not followed while an init container keeps the Pod from starting.
-func (l *Logs) ReadContacts(ctx context.Context, t observer.Target) ([]netip.AddrPort, Hosts) {
+// ReadContacts returns the contacts of t's Pod from the whole log of its sidecar. That log is not followed while an
+// init container keeps the Pod from starting.
+func (l *Logs) ReadContacts(ctx context.Context, t observer.Target) Contacts {
 	ctx, cancel := context.WithTimeout(ctx, readTime)
 	defer cancel()
 	var g log
 	l.Follow(ctx, t.Pod, l.SidecarOf(t.Container), func(text []byte) { g.add(text, time.Now()) })
-	return slices.SortedFunc(maps.Keys(g.contacts), netip.AddrPort.Compare), g.hosts
+	return contactsOf(&g)
 }
 
 // addHosts keeps each address that a name has had, for the life of the Pod.
@@ -85,13 +119,6 @@ func (g *log) namePeers(r row) {
 			}
 		}
 	}
-}
-
-// Hosts returns the addresses that t's Pod has got for the names that its sidecar looks up.
-func (l *Logs) Hosts(t observer.Target) Hosts {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return maps.Clone(l.logOf(t).hosts)
 }
 
 // Relay returns the newest state of the relay in t's Pod, and the start of its sidecar by this machine's clock. The

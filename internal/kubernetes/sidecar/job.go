@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"os"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/procfs"
@@ -12,6 +13,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/observer"
+	"github.com/plimsoll/plimsoll/observer/connections"
 )
 
 const (
@@ -22,13 +24,16 @@ const (
 )
 
 // RunForJob is Run for containers that end. It also emits the first and the last sample of each.
-func RunForJob(ctx context.Context, containers []string, emit func(row []byte) error) error {
+func RunForJob(ctx context.Context, containers []string, options Options, emit func(row []byte) error) error {
 	p := newPod("/proc", containers)
 	defer p.close()
 	if err := os.WriteFile("/proc/self/comm", []byte(watching), 0); err != nil {
 		return err
 	}
 	began, written, before := time.Now(), -time.Second, make([]reading, len(containers))
+	var sockets connections.Sockets
+	var hosts atomic.Pointer[Hosts]
+	go lookUp(ctx, options.LookUp, &hosts)
 	for more := true; more; {
 		more = sleep.For(ctx, jobLook)
 		now := p.read(began)
@@ -42,6 +47,10 @@ func RunForJob(ctx context.Context, containers []string, emit func(row []byte) e
 		}
 		if before = now; !due {
 			continue
+		}
+		r.Hosts = hosts.Swap(nil)
+		if options.Connections {
+			r.addConnections(&sockets, true)
 		}
 		text, err := json.Marshal(r)
 		if err == nil {

@@ -40,7 +40,7 @@ type log struct {
 	endedBefore map[string]int
 	// damage is about the last row that could not be decoded.
 	damage error
-	// contacts is nil until a row has shown them.
+	// contacts says of each peer whether it has answered. It is nil until a row has shown them.
 	contacts map[netip.AddrPort]bool
 	hosts    Hosts
 }

@@ -46,15 +46,16 @@ func (p *pod) run(ctx context.Context, options Options, emit func(row []byte) er
 	}
 	var hosts atomic.Pointer[Hosts]
 	go lookUp(ctx, options.LookUp, &hosts)
+	var sockets connections.Sockets
 	for n := 0; ; n++ {
 		r := row{Readings: p.read(began), Received: p.proc.received(), Hosts: hosts.Swap(nil)}
 		switch {
 		case running != nil: // a backlog has too many connections for a row
 			now := time.Since(began)
-			opened, direct := lookForBypass()
+			opened, direct := lookForBypass(&sockets)
 			r.Relay = new(running.report(now, opened, direct))
 		case options.Connections:
-			r.addConnections(n%lingeringEvery == 0)
+			r.addConnections(&sockets, n%lingeringEvery == 0)
 		}
 		r.Written = time.Since(began)
 		text, err := json.Marshal(r)
@@ -73,15 +74,15 @@ func (p *pod) run(ctx context.Context, options Options, emit func(row []byte) er
 }
 
 // addConnections adds what the kernel tells of the Pod's connections.
-func (r *row) addConnections(withLingering bool) {
-	if all, err := connections.Opened(); err == nil {
+func (r *row) addConnections(sockets *connections.Sockets, withLingering bool) {
+	if all, err := sockets.Opened(); err == nil {
 		r.Connections = append([]connections.Connection{}, all[:min(len(all), mostConnections)]...)
 	}
 	if all, err := connections.Closed(); err == nil {
 		r.Closed = all[:min(len(all), mostConnections)]
 	}
 	if withLingering {
-		all, _ := connections.Lingering() // they only add to the others
+		all, _ := sockets.Lingering() // they only add to the others
 		r.Lingering = all[:min(len(all), mostConnections)]
 	}
 }

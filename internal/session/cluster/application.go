@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/testbed"
@@ -129,8 +130,10 @@ func copyOf(i inspection) *copies.Copy { return i.subject.(*copied).workload }
 // inspect changes nothing, apart from a set-up that the user asked for.
 func (a *application) inspect(ctx context.Context, request Request, files []scenarios.File) (found []inspection, err error) {
 	request.Counters, request.OnlyCopy = counters.Sidecar, request.OnlyCopy || slices.ContainsFunc(files, isPatched)
+	request.member = true
 	var opened []*copies.Copy
 	for _, file := range files {
+		file.Workload.Hosts = slices.Concat(files[0].Workload.Hosts, file.Workload.Hosts) // the entry's file keeps them
 		c, err := request.connect(ctx, &file)
 		if err != nil {
 			return nil, err
@@ -158,6 +161,8 @@ func (a *application) inspect(ctx context.Context, request Request, files []scen
 	}
 	for n := range found {
 		i := &found[n]
+		outside := allow.List{Hosts: a.copies.Services()}.Missing(i.boundary.Named)
+		*i.boundary = i.decideSharing(ctx, copyOf(*i), outside, errApplicationHasNoFence)
 		if err = i.setGoal(ctx); err == nil {
 			i.goal, err = i.goal.Within(ranges[n]...)
 		}

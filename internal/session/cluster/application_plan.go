@@ -2,30 +2,38 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 )
 
 // confirm shows one plan for all copies, and asks once.
 func (a *application) confirm(ctx context.Context, found []inspection) (plans []kube.Plan, err error) {
 	var slowest kube.Plan
+	var needs []string
+	var refused []error
 	for _, i := range found {
 		plan, err := i.plan(ctx)
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", i.workload.Original(), err)
+			refused = append(refused, fmt.Errorf("%s: %w", i.workload.Original(), err))
 		}
+		needs = lists.AppendNew(needs, plan.Sharing.Needs()...)
 		plans, slowest.Startup, slowest.JVM = append(plans, plan), max(slowest.Startup, plan.Startup), slowest.JVM || plan.JVM
+	}
+	if len(refused) > 0 {
+		return nil, errors.Join(refused...)
 	}
 	if err := a.copies.Admit(ctx); err != nil {
 		return nil, err
 	}
 	whole := found[0]
 	whole.goal = a.Goal()
-	return plans, whole.agree(ctx, slowest, a.planText(found, plans, whole.estimate(slowest)))
+	return plans, whole.agree(ctx, slowest, needs, a.planText(found, plans, whole.estimate(slowest)))
 }
 
 func (a *application) planText(found []inspection, plans []kube.Plan, estimate Estimate) *planLines {
@@ -57,6 +65,10 @@ func (a *application) planText(found []inspection, plans []kube.Plan, estimate E
 		t := found[n].workload.Original()
 		for _, text := range plan.Patched {
 			b.line("patches", "%s: %s", t, printable.Line(text))
+		}
+		if s := plan.Sharing; s.Changed != "" {
+			b.line("changed", "%s: %s. It may migrate %s", t, s.Changed, sharedText(s))
+			b.consent(s)
 		}
 		if !plan.Monitored || n == 0 { // all have the same SLOs
 			b.monitoring(plan)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/testbed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -21,6 +22,7 @@ func (a *application) newTestbed(members []*testbed.Testbed) *testbed.Testbed {
 		w := a.Workloads[i]
 		b.Warnings = append(b.Warnings, m.Warnings...)
 		b.Notes = append(b.Notes, m.Notes...)
+		b.AcceptedHosts = lists.AppendNew(b.AcceptedHosts, m.AcceptedHosts...)
 		own := trial.QualifiedIn(w, m.File.Workload.Containers, func(c *scenarios.Container) *string { return &c.Name })
 		b.File.Workload.Containers = append(b.File.Workload.Containers, own...)
 		if a.Share*float64(w.Goal.Pods) < 0.999*float64(w.Goal.Replicas) && w.Goal.Pods > 0 {
@@ -30,6 +32,14 @@ func (a *application) newTestbed(members []*testbed.Testbed) *testbed.Testbed {
 	}
 	b.Warnings = slices.Compact(slices.Sorted(slices.Values(b.Warnings)))
 	b.Notes = slices.Compact(slices.Sorted(slices.Values(b.Notes)))
+	b.OutsideCalls = func() (all []string) {
+		for i, m := range members {
+			for _, warning := range m.OutsideCalls() {
+				all = append(all, a.Workloads[i].Name+": "+warning)
+			}
+		}
+		return all
+	}
 	b.Advise = func(limits trial.Settings) (all []trial.RuntimeAdvice) {
 		for i, w := range a.Workloads {
 			all = append(all, trial.QualifiedIn(w, a.adviceFor(i, limits),

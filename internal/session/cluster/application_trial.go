@@ -98,11 +98,17 @@ func (a *application) runUnderAlarms(ctx context.Context, step trial.Step) (tria
 	}
 	alarms := []runner.Alarm{calls.awaitStray}
 	for _, b := range a.members {
-		alarms = append(append(alarms, b.workload.AwaitEvicted), b.alarms.onPods...)
+		alarms = slices.Concat(alarms, []runner.Alarm{b.workload.AwaitEvicted}, b.alarms.onPods, b.alarms.onCopy)
 	}
 	o, err := runner.Alarmed(r.RunTrial, alarms...)(ctx, step)
 	if err == nil && ctx.Err() == nil && o.Has(trial.NodeDisturbed) {
 		err = a.each(func(b *tested) error { return b.workload.Evicted() })
+	}
+	for _, b := range a.members {
+		if t := b.onCopy(); t.boundary.Changed != "" {
+			t.notePeers(ctx)
+			err = cmp.Or(err, t.boundary.breach())
+		}
 	}
 	o.Calls = calls.seen
 	o.Unreached = a.unreached(o)

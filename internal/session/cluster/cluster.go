@@ -5,7 +5,7 @@
 //	refusals.go  which workloads may not be copied or changed
 //	plan.go      what the user agrees to
 //	takeover.go  the safe order: guard, Lease, rehearsal, first change; and restoring
-//	fence.go     the proof that a test with its own dependencies reaches nothing else
+//	boundary.go  what a copy may share; fence.go proves that it shares nothing, and outside.go watches it
 //	trial.go     one trial, under the alarms of alarms.go; evictions.go repeats it if a Pod is evicted
 //
 // application.go does the same for copies of several workloads. What the run knows about Kubernetes is in
@@ -55,8 +55,8 @@ type Request struct {
 	// Secrets is the run's filter, which gets the Secrets of the Pods. OnReply is for the plan of each load.
 	Secrets *redact.Filter
 	OnReply loadgen.ReplyFunc
-	// inner: the workload gets its load from others of an application.
-	inner bool
+	// member is true for each workload of an application, and inner for those that get their load from the others.
+	member, inner bool
 }
 
 // Trials is what a command will do with the workload.
@@ -112,6 +112,7 @@ func Open(ctx context.Context, request Request, file scenarios.File) (*testbed.T
 
 // begin takes the workload over, once the user has agreed to plan. It returns the workload and its testbed.
 func (i inspection) begin(ctx context.Context, plan kube.Plan) (_ *tested, _ *testbed.Testbed, err error) {
+	i.boundary.accept()
 	b := &tested{nodes: i.nodes(), execs: i.execs()}
 	if b.instruments, err = i.openInstruments(); err != nil {
 		return nil, nil, err
@@ -129,8 +130,8 @@ func (i inspection) begin(ctx context.Context, plan kube.Plan) (_ *tested, _ *te
 		b.endInstruments()
 		return nil, nil, err
 	}
-	i.fence.addToPlan(&plan) // its proof may have failed
-	bed.SharesNothing = plan.Fenced || plan.Hosts.SharesNothing()
+	plan.Sharing = i.boundary.Sharing // the proof of the fence may have failed
+	bed.AcceptedHosts = i.boundary.accepted
 	bed.Agreement = agreementTo(plan)
 	bed.Clock = testbed.Stopwatch()
 	b.evictions = evictions{goal: i.goal, budgetEnds: time.Now().Add(cmp.Or(i.Trials.Budget, i.goal.Tuning.MaxTime)),

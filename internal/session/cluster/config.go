@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
@@ -40,7 +41,7 @@ type Config struct {
 	NoExec bool
 	// NodeSelector are labels of the nodes that the copy may run on.
 	NodeSelector map[string]string
-	// Allow names what is refused otherwise: refusals.go has the words.
+	// Allow names what is refused otherwise: package allow has the words.
 	Allow []string
 	// Image is for the Pods that a run makes; empty: that of this version. PodTemplate is a file that changes these Pods.
 	Image, PodTemplate string
@@ -80,7 +81,7 @@ func (c Config) validate(p prometheus.Config) error {
 		oneOf("--load-from", c.Load.From, Auto, load.Here, load.Job),
 		c.Coexistence.validate(),
 		c.validateNodeSelector(),
-		c.ValidateAllow(),
+		allow.InCluster.Validate(c.Allow),
 	}
 	if c.Counters == counters.Prometheus && p.URL == "" {
 		all = append(all, errors.New("--metrics prometheus needs --prometheus-url"))
@@ -90,21 +91,6 @@ func (c Config) validate(p prometheus.Config) error {
 	}
 	if c.AbortWhen != "" && p.URL == "" {
 		all = append(all, errors.New("--abort-when needs --prometheus-url"))
-	}
-	return errors.Join(all...)
-}
-
-// ValidateAllow returns an error for each word of c.Allow that a run in a cluster does not know.
-func (c Config) ValidateAllow() error {
-	var all []error
-	for _, word := range c.Allow {
-		if strings.HasPrefix(word, allowHost) {
-			all = append(all, validateAllowedHost(word))
-			continue
-		}
-		all = append(all, oneOf("--allow", word,
-			allowConsumer, allowStateful, allowSystem, allowGitOps, allowVolumes, allowRegistry, allowScaleDown,
-			allowRepeat, allowScheduler, allowBroker, AllowMigration, AllowShared, allowHost+"NAME"))
 	}
 	return errors.Join(all...)
 }

@@ -25,8 +25,8 @@ type copied struct {
 	workload *copies.Copy
 	// killed: the live Pods run out of memory at every start. A search needs none of them, as it begins generously.
 	killed bool
-	// fence is nil unless the test brings something along.
-	fence *fencing
+	// boundary is set by open.
+	boundary boundary
 }
 
 func newCopy(c connection, file scenarios.File) (subject, error) {
@@ -36,7 +36,7 @@ func newCopy(c connection, file scenarios.File) (subject, error) {
 
 func (s *copied) traits() traits {
 	t := traits{fillsHeaps: true, ownNodes: true, replicas: s.Trials.Replicas, rehearsed: s.file.Traffic,
-		unrehearsed: s.ignoresLivePods(), fence: s.fence}
+		unrehearsed: s.ignoresLivePods(), boundary: &s.boundary}
 	if s.ownImage().Missing != nil && s.Prometheus.URL != "" { // which may need no image at all
 		t.noSidecar = `it needs plimsoll's image, which "plimsoll image" makes`
 	}
@@ -89,21 +89,18 @@ func (s *copied) open(ctx context.Context, options kube.Options, c *counters.Cou
 	if err := s.uncopyable(s.workload.Original(), risks); err != nil {
 		return nil, err
 	}
-	if s.fence = s.planFence(ctx); !s.fence.stands() {
-		if err := s.checkHosts(s.workload.Original(), s.workload.NamedHosts()); err != nil {
-			return nil, err
-		}
+	var noFence error
+	if s.member {
+		noFence = errApplicationHasNoFence
 	}
+	s.boundary = s.decideSharing(ctx, s.workload, s.workload.Shared(), noFence)
 	if err := s.checkOwnImage(); err != nil {
-		return nil, err
-	}
-	if err := s.checkIsolated(); err != nil {
 		return nil, err
 	}
 	if err := s.awaitLive(ctx); err != nil {
 		return nil, err
 	}
-	c.LookUp = s.workload.HostsToLookUp()
+	c.LookUp = s.workload.HostsToLookUp(s.boundary.List.Hosts)
 	return s.workload.Kube, c.Join(ctx, s.workload, s.Trials.Search || s.Trials.Stretch) // capacity and envelope raise limits too
 }
 
@@ -132,13 +129,13 @@ func (s *copied) protect(t *takeover, tools instruments) {
 }
 
 func (s *copied) trials(tools instruments, bed *testbed.Testbed) trials {
-	t := &copyTrials{instruments: tools, copy: s.workload, inMesh: s.template.InMesh(), fence: s.fence,
+	t := &copyTrials{instruments: tools, copy: s.workload, inMesh: s.template.InMesh(), boundary: &s.boundary,
 		peers: peerWatcher{agent: &agent.Peers{Client: s.client, Image: s.image(), Template: s.template}}}
 	tools.runner.Workload = stallable{counted{s.workload, tools.counters}, t}
 	tools.runner.Load = t.throughService(tools.runner.Load)
+	t.alarms.onCopy = []runner.Alarm{s.boundary.breachAlarm(tools.counters.AllContacts)}
 	if s.file.Traffic.Queue != nil {
-		w := &watchedWorker{counted: counted{s.workload, tools.counters}, request: s.Request, liveBroker: s.workload.LiveBroker()}
-		tools.runner.Workload, t.alarms.onCopy = w, []runner.Alarm{w.awaitLiveBroker}
+		t.alarms.onCopy = append(t.alarms.onCopy, s.liveBrokerAlarm(tools.counters))
 	}
 	bed.Follow = func(_ context.Context, limits trial.Settings, soak func(*testbed.Testbed) error) error {
 		s.workload.FollowAdvice(bed.Advise(limits))
@@ -147,10 +144,7 @@ func (s *copied) trials(tools instruments, bed *testbed.Testbed) trials {
 	bed.Boosts = true // its Pods serve nobody
 	bed.Replies = tools.replies
 	bed.OwnCalls = &t.own.warning
-	if s.Next != nil && len(s.Next.Throwaways) > 0 {
-		t.outside = &outsideCalls{fence: s.fence}
-		bed.OutsideCalls = t.outside.warnings
-	}
+	bed.OutsideCalls = s.boundary.warnings
 	if !isPatched(s.file) { // a patch may give it data
 		bed.EmptyVolumes = s.workload.Claims()
 	}

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,10 +21,8 @@ type copyTrials struct {
 	inMesh bool
 	peers  peerWatcher
 	own    ownCalls
-	// fence is nil unless the test has brought something along.
-	fence *fencing
-	// outside is nil unless the test has brought a workload along.
-	outside *outsideCalls
+	// boundary says what the copy shares.
+	boundary *boundary
 	// unreached are the last trials in a row whose load did not reach the copy.
 	unreached []trial.Doubt
 	sayUnseen sync.Once
@@ -36,7 +35,7 @@ func (t *copyTrials) mayBegin(ctx context.Context) error {
 	if len(t.unreached) >= mostUnreached {
 		return fmt.Errorf("the load does not reach the copy, and may go to the live Pods: %s\n  %s", t.unreached[0].Text, t.reachAdvice())
 	}
-	if err := t.fence.checkClosed(ctx); err != nil {
+	if err := t.boundary.checkFence(ctx); err != nil {
 		return err
 	}
 	return t.copy.Exposed(ctx)
@@ -55,22 +54,23 @@ func (t *copyTrials) RunTrial(ctx context.Context, step trial.Step) (trial.Obser
 			watch = t.peers.watchFor(step)
 		}
 		t.copy.SeePeers(watch)
-		defer t.noteOutsideCalls(ctx)
+		defer t.notePeers(ctx)
 		return t.runUnderAlarms(ctx, step)
 	})
-	if err := t.checkThrowaways(ctx); err != nil {
+	if err := cmp.Or(t.checkThrowaways(ctx), t.boundary.breach()); err != nil {
 		return trial.Observation{}, err
 	}
-	if t.fence.stands() && errors.Is(err, copies.ErrCopyUnready) {
-		return o, t.fence.explain(err, t.outside.peers)
+	if t.boundary.IsFenced() && errors.Is(err, copies.ErrCopyUnready) {
+		return o, t.boundary.explainFence(err)
 	}
 	if err == nil {
 		t.checkReached(&o)
 		t.lookForOwnCalls(ctx)
 		t.peers.add(t.runner.Goal, step, o)
 	}
-	if err == nil && ctx.Err() == nil && (step.Soak() || step.Purpose == trial.LiveData) {
-		o.Isolated = t.isIsolated(ctx)
+	mayLoadFaster := step.Soak() || step.Purpose == trial.LiveData
+	if err == nil && ctx.Err() == nil && mayLoadFaster && t.counters.Peers() != nil {
+		o.Isolated = new(t.boundary.isIsolated())
 	}
 	if err == nil && step.DumpsGoroutines {
 		o.Goroutines = t.copy.Goroutines(ctx)
@@ -84,6 +84,18 @@ func (t *copyTrials) RunTrial(ctx context.Context, step trial.Step) (trial.Obser
 		}
 	}
 	return o, err
+}
+
+// notePeers tells the boundary the copy's connections. Call it at the end of a trial, before the Pods are replaced.
+func (t *copyTrials) notePeers(ctx context.Context) {
+	if t.counters.Peers() == nil || ctx.Err() != nil {
+		return
+	}
+	seen := t.counters.AllContacts()
+	if t.boundary.Changed != "" && len(seen.All) == 0 { // an init container may have kept the Pod from starting
+		seen = t.counters.ReadContacts(ctx)
+	}
+	t.boundary.endTrial(ctx, seen)
 }
 
 func (t *copyTrials) end() { t.peers.agent.Close() }

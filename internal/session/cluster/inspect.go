@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
@@ -101,11 +102,11 @@ func (i *inspection) setGoal(ctx context.Context) (err error) {
 
 // makesPods is true if the run starts Plimsoll's image.
 func (i inspection) makesPods() bool {
-	return i.guarded || i.counters.Traits().NeedsImage || i.route.FromPods || i.fence.stands()
+	return i.guarded || i.counters.Traits().NeedsImage || i.route.FromPods || i.boundary.IsFenced()
 }
 
 func (i inspection) options(file scenarios.File) kube.Options {
-	options := kube.Options{Paused: slices.Contains(i.Allow, allowGitOps), Patience: i.restoreTimeout(), Notice: i.Tell.Notice,
+	options := kube.Options{Paused: slices.Contains(i.Allow, allow.GitOps), Patience: i.restoreTimeout(), Notice: i.Tell.Notice,
 		FromInside: i.route.FromPods || i.client.Inside(), Next: i.Next, Secrets: i.Secrets}
 	if i.Load.In(i.namespace) == i.namespace {
 		options.OtherPods = agent.AtMost(i.Load.Size(file))

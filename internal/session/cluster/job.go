@@ -1,12 +1,15 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
@@ -23,14 +26,12 @@ import (
 	"github.com/plimsoll/plimsoll/tuner"
 )
 
-// allowRepeat lets a run without a person do the work of a Job again.
-const allowRepeat = "repeat"
-
 // job is the copy of a Job or of a CronJob under test. It is a workload.Job, for one goroutine.
 type job struct {
 	bed      *testbed.Testbed
 	copy     *copies.JobCopy
 	counters counters.Job
+	boundary boundary
 	alarms   alarms
 	takeover takeover
 }
@@ -52,7 +53,7 @@ func OpenJob(ctx context.Context, request Request, file scenarios.File, runs run
 	if err := j.confirm(ctx, c); err != nil {
 		return nil, err
 	}
-	j.alarms.always = []runner.Alarm{j.copy.AwaitLapse}
+	j.alarms.always = []runner.Alarm{j.copy.AwaitLapse, j.boundary.breachAlarm(j.counters.AllContacts)}
 	j.takeover = takeover{workload: expiringJob{expiring{Copy: j.copy.Copy, run: c}}, target: j.copy.Target(), config: c.Config,
 		notice: c.Tell.Notice, unrestored: "%s in namespace %s, the copy that was tested, may still be there",
 		removeEarlier: inspection{connection: c, workload: j.copy.Kube}.removeEarlier,
@@ -63,6 +64,9 @@ func OpenJob(ctx context.Context, request Request, file scenarios.File, runs run
 	}
 	runs.Workload = j
 	runs.Goal = j.bed.Goal
+	j.boundary.accept()
+	j.bed.AcceptedHosts = j.boundary.accepted
+	j.bed.OutsideCalls = j.boundary.warnings
 	j.bed.Runner = runs
 	j.bed.Clock = testbed.Stopwatch()
 	j.bed.Close = sync.OnceValue(j.Close)
@@ -87,7 +91,9 @@ func (j *job) inspect(ctx context.Context, c connection, file scenarios.File) (e
 	if err := c.uncopyable(w.Original(), w.Risks(ctx)); err != nil {
 		return err
 	}
+	j.boundary = c.decideSharing(ctx, w.Copy, w.Shared(), errJobHasNoFence)
 	config := counters.Config{Client: c.client, Namespace: c.namespace, Image: c.image(), Template: c.template}
+	config.LookUp = w.HostsToLookUp(j.boundary.List.Hosts)
 	if j.counters, err = counters.ForJob(ctx, config, w, c.Trials.Search); err != nil {
 		return err
 	}
@@ -118,7 +124,7 @@ func (j *job) confirm(ctx context.Context, c connection) error {
 	w, bed := j.copy, j.bed
 	plan, err := w.Plan(ctx, bed.Goal, tuner.Decide(bed.Goal, nil).Settings, c.DryRun)
 	if err == nil {
-		err = c.refusal(kube.Plan{System: plan.System})
+		err = errors.Join(c.refusal(kube.Plan{System: plan.System}), c.unaccepted(w.Original().String(), j.boundary.Sharing))
 	}
 	if err != nil {
 		return err
@@ -128,8 +134,8 @@ func (j *job) confirm(ctx context.Context, c connection) error {
 	if w.Completions > 1 {
 		b.line("", "that is the first of the Job's %d Pods; the others may need more", w.Completions)
 	}
-	b.line("shares", "the live databases, buckets and queues, unless workload.copy_patch names others")
-	b.line("", alsoRun)
+	plan.Sharing = j.boundary.Sharing
+	b.shares(plan)
 	for _, text := range plan.Patched {
 		b.line("patches", "%s", printable.Line(text))
 	}
@@ -144,7 +150,7 @@ func (j *job) confirm(ctx context.Context, c connection) error {
 		b.line("WARNING", "%s", text)
 	}
 	c.planImage(b)
-	if err := c.agreeToJob(ctx, b); err != nil {
+	if err := c.agreeToJob(ctx, b, plan.Sharing.Needs()); err != nil {
 		return err
 	}
 	return c.loadImage(ctx)
@@ -152,7 +158,7 @@ func (j *job) confirm(ctx context.Context, c connection) error {
 
 // ConfirmCommand is for a local command that ends: it gets the plan and the question of a Job.
 func (r Request) ConfirmCommand(ctx context.Context, name string, g trial.Goal) error {
-	return r.agreeToJob(ctx, r.jobPlan(name+" runs on this machine, with your files and permissions", g))
+	return r.agreeToJob(ctx, r.jobPlan(name+" runs on this machine, with your files and permissions", g), nil)
 }
 
 func (r Request) jobPlan(title string, g trial.Goal) *planLines {
@@ -174,14 +180,15 @@ func (r Request) jobPlan(title string, g trial.Goal) *planLines {
 	return b
 }
 
-func (r Request) agreeToJob(ctx context.Context, plan *planLines) error {
+// agreeToJob shows the plan, and asks for agreement. needs are the words of --allow that a yes accepts.
+func (r Request) agreeToJob(ctx context.Context, plan *planLines, needs []string) error {
 	switch r.Tell.Notice(plan.short.String()); {
 	case r.DryRun:
 		return ErrDryRun
-	case r.Unattended && !slices.Contains(r.Allow, allowRepeat):
-		return refuse(allowRepeat, "each trial does the Job's work again, so --yes is not enough")
+	case r.Unattended && !slices.Contains(r.Allow, allow.Repeat):
+		return refuse(allow.Repeat, "each trial does the Job's work again, so --yes is not enough")
 	}
-	return r.Confirm(ctx)
+	return allow.Ask(ctx, r.Confirm, needs)
 }
 
 // RunOnce implements workload.Job.
@@ -189,7 +196,8 @@ func (j *job) RunOnce(ctx context.Context, settings trial.Settings, longest time
 	run, err := runner.Alarmed(func(ctx context.Context, settings trial.Settings) (workload.JobRun, error) {
 		return j.counters.RunOnce(ctx, settings, longest)
 	}, j.alarms.always...)(ctx, settings)
-	return run, j.copy.Explained(err)
+	j.boundary.endTrial(ctx, j.counters.AllContacts())
+	return run, j.copy.Explained(cmp.Or(err, j.boundary.breach()))
 }
 
 // Close deletes the copy, also if the run was interrupted.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
@@ -40,7 +41,7 @@ func newLive(ctx context.Context, c connection, file scenarios.File) subject {
 
 func (s *live) traits() traits {
 	return traits{noSidecar: "--live adds no container to your Pods", hasURL: s.file.Traffic.URL != "", guarded: s.guarded,
-		replicas: s.file.Workload.Replicas, rehearsed: s.file.Traffic}
+		replicas: s.file.Workload.Replicas, rehearsed: s.file.Traffic, boundary: &boundary{}}
 }
 
 func (s *live) checkRights(ctx context.Context, check rightsCheck) ([]preflight.Missing, error) {
@@ -53,9 +54,9 @@ func (s *live) open(ctx context.Context, options kube.Options, _ *counters.Count
 		return nil, err
 	}
 	stated, now := s.file.Workload.Replicas, s.workload.OriginalReplicas()
-	if t := s.workload.Original(); !t.OnEveryNode && stated < now && !slices.Contains(s.Allow, allowScaleDown) {
+	if t := s.workload.Original(); !t.OnEveryNode && stated < now && !slices.Contains(s.Allow, allow.ScaleDown) {
 		return nil, fault.WithRemedy(fault.BadInput(fmt.Errorf("--live would scale %s from %d replicas down to the %d of the scenario file", t, now, stated)),
-			fault.Allow("correct workload.replicas, or", allowScaleDown))
+			fault.Allow("correct workload.replicas, or", allow.ScaleDown))
 	}
 	return s.workload.Kube, s.awaitReady(ctx, s.workload.Kube)
 }

@@ -16,38 +16,6 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-const ownDatabase = "test it in staging, or bring a database along with --with (docs/releases.md)"
-
-// migrationRisk says what a version that is not deployed may do to the database. It returns "" if the copy runs
-// the deployed version without Jobs, or if the test shares no database.
-func migrationRisk(plan kube.Plan) string {
-	v := plan.Version
-	if v == nil || plan.Fenced || plan.Hosts.SharesNothing() || (!v.IsNew && len(v.Jobs) == 0) {
-		return ""
-	}
-	text := "this version is not deployed, and may migrate the database as it starts"
-	if len(v.Jobs) > 0 {
-		text = printable.Line(strings.Join(v.Jobs, ", ")) + " and the copy may migrate a shared database"
-	}
-	if len(v.InitContainers) > 0 {
-		text += " (init containers: " + printable.Line(strings.Join(v.InitContainers, ", ")) + ")"
-	}
-	if shared := plan.Hosts.Shared(); len(plan.Hosts.Redirects) > 0 && len(shared) > 0 {
-		text += ", because the test still shares " + printable.Line(strings.Join(shared, ", "))
-		if plan.NoFence != "" {
-			text += " and has no fence (" + plan.NoFence + ")"
-		}
-	}
-	return text
-}
-
-// migration adds the warning about a migration, if the copy has that risk.
-func (b *planLines) migration(plan kube.Plan) {
-	if risk := migrationRisk(plan); risk != "" {
-		fmt.Fprintf(&b.short, "WARNING: %s: %s\n", risk, ownDatabase)
-	}
-}
-
 // headline begins the plan of a copy. The risk of a migration comes first, because nothing can undo a migration.
 func (b *planLines) headline(t deployed.Target, plan kube.Plan) {
 	b.migration(plan)

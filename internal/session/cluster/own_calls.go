@@ -25,8 +25,7 @@ func (t *copyTrials) lookForOwnCalls(ctx context.Context) {
 	if t.own.addresses == nil {
 		t.own.addresses = t.copy.OwnAddresses(ctx, t.publicHosts(ctx))
 	}
-	peers, _ := t.counters.Contacts(t.copy.Instances())
-	for _, peer := range peers {
+	for _, peer := range t.counters.AllContacts().Reached {
 		ip := peer.Addr().Unmap().String()
 		mayBeAProbe := peer.Port() == 0 && t.copy.IsItsNode(ip)
 		if name := t.own.addresses[ip]; name != "" && !mayBeAProbe && !peer.Addr().IsLoopback() {

@@ -3,9 +3,11 @@ package cluster
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
@@ -26,11 +28,14 @@ func (i inspection) confirm(ctx context.Context) (kube.Plan, error) {
 	if err != nil {
 		return plan, err
 	}
-	return plan, i.agree(ctx, plan, i.subject.planText(plan, i.estimate(plan), i.missing))
+	return plan, i.agree(ctx, plan, plan.Sharing.Needs(), i.subject.planText(plan, i.estimate(plan), i.missing))
 }
 
 // plan is what the first trial will change. The error says why the run may not do that.
 func (i inspection) plan(ctx context.Context) (kube.Plan, error) {
+	if err := i.checkWorker(); err != nil {
+		return kube.Plan{}, err
+	}
 	goal, first := i.goal, i.goal.Before
 	if i.Trials.Search {
 		first = tuner.Decide(goal, nil).Settings
@@ -41,14 +46,13 @@ func (i inspection) plan(ctx context.Context) (kube.Plan, error) {
 	if err != nil {
 		return plan, err
 	}
-	i.fence.addToPlan(&plan)
-	if err := i.checkSecondCopy(plan); err != nil {
-		return plan, err
-	}
-	return plan, i.refusal(plan)
+	plan.Sharing = i.boundary.Sharing
+	return plan, errors.Join(i.refusal(plan), i.unaccepted(i.workload.Original().String(), plan.Sharing))
 }
 
-func (i inspection) agree(ctx context.Context, plan kube.Plan, text *planLines) error {
+// agree shows the plan, and asks for agreement. needs are the words of --allow that a yes accepts.
+func (i inspection) agree(ctx context.Context, plan kube.Plan, needs []string, text *planLines) error {
+	isAgreed := i.Again && len(needs) == 0 // a deploy may have brought another host
 	if i.Trials.Search {
 		text.repeats(i.workload.File())
 		if !i.Live {
@@ -65,7 +69,7 @@ func (i inspection) agree(ctx context.Context, plan kube.Plan, text *planLines) 
 	text.line("cluster", "%s", printable.Line(i.Name()))
 	if i.DryRun { // which is for those who want to know all
 		i.Tell.Notice(text.short.String() + text.details.String())
-	} else if i.Planned || i.Again {
+	} else if i.Planned || isAgreed {
 		i.Tell.Detail(text.short.String() + text.details.String())
 	} else if i.Tell.Notice(text.short.String()); text.details.Len() > 0 {
 		i.Tell.Detail(text.details.String())
@@ -73,8 +77,8 @@ func (i inspection) agree(ctx context.Context, plan kube.Plan, text *planLines) 
 	switch {
 	case i.DryRun:
 		return ErrDryRun
-	case !i.Again:
-		if err := i.Confirm(ctx); err != nil {
+	case !isAgreed:
+		if err := allow.Ask(ctx, i.Confirm, needs); err != nil {
 			return err
 		}
 	}
@@ -93,8 +97,6 @@ type planLines struct {
 }
 
 const planFormat = "  %-8s %s\n"
-
-const alsoRun = "timers, consumers and migrations inside the workload also run in the copy"
 
 const runsCat = "cat in the live Pods, to read their memory peak from the kernel; --exec=false turns that off"
 
@@ -262,11 +264,11 @@ func copyPlan(
 			b.line("", "  %s", printable.Line(text))
 		}
 	}
-	b.shares(plan, file)
+	b.shares(plan)
 	if q := file.Traffic.Queue; q != nil && q.Framework == scenarios.Sidekiq {
 		b.line("", "so a gem such as sidekiq-cron starts each periodic job a second time, unless the patch turns it off")
 	}
-	if estimate.Dependencies != "" && !plan.Fenced && !plan.Hosts.SharesNothing() {
+	if estimate.Dependencies != "" && !plan.Sharing.SharesNothing() {
 		b.line("", "%s", estimate.Dependencies)
 	}
 	b.hosts(plan)
@@ -284,30 +286,6 @@ func copyPlan(
 	return b
 }
 
-// shares says what the copy may reach outside the test. Settings can't show that it reaches nothing.
-func (b *planLines) shares(plan kube.Plan, file scenarios.File) {
-	const isReal = ". What the requests do there is real"
-	switch {
-	case plan.Fenced:
-		b.fence(plan.Hosts)
-		return
-	case plan.Hosts.SharesNothing():
-		b.line("shares", "any host that Plimsoll can't see, as in an image. The settings name only Pods of this test")
-	case len(plan.Hosts.Redirects) > 0:
-		b.line("shares", "%s"+isReal, printable.Line(strings.Join(plan.Hosts.Shared(), ", ")))
-	case isPatched(file):
-		b.line("shares", "the live databases, queues and mail server, unless the patch names others"+isReal)
-	default:
-		b.line("shares", "the live databases, queues and mail server"+isReal)
-	}
-	if plan.NoFence != "" {
-		b.line("", "without a fence, nothing stops the copy (%s)", plan.NoFence)
-	}
-	if !plan.Hosts.SharesNothing() {
-		b.line("", alsoRun)
-	}
-}
-
 // risks warns of what may keep the copy of t from being isolated.
 func (b *planLines) risks(t deployed.Target, plan kube.Plan) {
 	for _, policy := range plan.Policies {
@@ -317,14 +295,12 @@ func (b *planLines) risks(t deployed.Target, plan kube.Plan) {
 		b.line("", "the copy has the label plimsoll.dev/copy; a policy can name it by that (docs/safety.md)")
 	}
 	for _, r := range risksOf(plan, len(plan.Services) > 0) {
-		if r.word != AllowMigration { // the plan begins with that risk
-			b.line("WARNING", "%s: %s: %s", t, r.why, r.remedy)
-		}
+		b.line("WARNING", "%s: %s: %s", t, r.why, r.remedy)
 	}
 	if plan.Worker && len(plan.Unread) > 0 {
 		b.line("unknown", "what is in %s: it is missing, or you may not read it", strings.Join(plan.Unread, ", "))
 	}
-	if plan.Broker != "" && !plan.Fenced && (plan.Worker || plan.Consumer == "") {
+	if plan.Broker != "" && !plan.Sharing.SharesNothing() && (plan.Worker || plan.Consumer == "") {
 		b.line("WARNING", "%s: %s. If it reads a queue there, the copy takes real messages", t, printable.Line(plan.Broker))
 	}
 }

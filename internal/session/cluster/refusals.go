@@ -5,34 +5,15 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
-// The words of Config.Allow.
-const (
-	allowConsumer = "consumer"
-	allowStateful = "stateful"
-	allowSystem   = "system"
-	allowGitOps   = "gitops"
-	allowVolumes  = "volumes"
-	allowRegistry = "registry"
-	// allowScheduler lets the copy start periodic work, and allowBroker lets that of a worker connect to the live broker.
-	allowScheduler = "scheduler"
-	allowBroker    = "broker"
-	// allowScaleDown lets a Live run have fewer Pods than the workload has.
-	allowScaleDown = "scale-down"
-	// AllowMigration lets a version that is not deployed start beside the live database.
-	// It lifts no fence, because pipelines pass it for the clusters that can't have one.
-	AllowMigration = "migration"
-	// AllowShared lifts the fence of a test, and accepts what AllowMigration accepts.
-	AllowShared = "shared"
-)
-
 // AllowsConsumer is true if the user accepts that the tested workload may take real messages.
-func (c Config) AllowsConsumer() bool { return slices.Contains(c.Allow, allowConsumer) }
+func (c Config) AllowsConsumer() bool { return slices.Contains(c.Allow, allow.Consumer) }
 
 // risk is what a copy may do to production, and the word that allows it. With asked, a person's yes is enough.
 type risk struct {
@@ -46,7 +27,7 @@ func isServed(plan kube.Plan) bool { return plan.Copy == "" || len(plan.Services
 // risksOf returns the risks of a copy. served is true if a Service sends to the live Pods. Each risk takes a
 // connection that leaves the test, so a copy behind a fence has none.
 func risksOf(plan kube.Plan, served bool) (all []risk) {
-	if plan.Fenced {
+	if plan.Sharing.IsFenced() {
 		return nil
 	}
 	add := func(is bool, r risk) {
@@ -55,22 +36,18 @@ func risksOf(plan kube.Plan, served bool) (all []risk) {
 		}
 	}
 	const testQueue = `give it a test queue with "plimsoll init --worker" (docs/workers.md)`
-	add(migrationRisk(plan) != "", risk{AllowMigration, migrationRisk(plan), ownDatabase, true})
-	add(plan.Stateful, risk{allowStateful, "the Pods of a StatefulSet may form a cluster, as those of a database do, and a copy may join the live one",
+	add(plan.Stateful, risk{allow.Stateful, "the Pods of a StatefulSet may form a cluster, as those of a database do, and a copy may join the live one",
 		"keep it apart with workload.copy_patch", true})
-	add(plan.Consumer != "" && !plan.Worker, risk{allowConsumer, plan.Consumer + ", so a copy would take real messages", testQueue, false})
-	add(!served && plan.Consumer == "" && !plan.Worker, risk{allowConsumer,
+	add(plan.Consumer != "" && !plan.Worker, risk{allow.Consumer, plan.Consumer + ", so a copy would take real messages", testQueue, false})
+	add(!served && plan.Consumer == "" && !plan.Worker, risk{allow.Consumer,
 		"no Service is known to send to it, so it may take its work from a queue, and a copy would take real messages", testQueue, true})
-	add(plan.Scheduler != "", risk{allowScheduler, plan.Scheduler + ", so a copy would start the periodic tasks a second time", "take it out in workload.copy_patch", false})
-	add(plan.Peers != "", risk{allowStateful, plan.Peers, "check that before you go on", true})
+	add(plan.Scheduler != "", risk{allow.Scheduler, plan.Scheduler + ", so a copy would start the periodic tasks a second time", "take it out in workload.copy_patch", false})
+	add(plan.Peers != "", risk{allow.Stateful, plan.Peers, "check that before you go on", true})
 	return all
 }
 
 // allows reports whether the user has accepted the risk with --allow.
-func (c Config) allows(r risk) bool {
-	isShared := r.word == AllowMigration && slices.Contains(c.Allow, AllowShared)
-	return slices.Contains(c.Allow, r.word) || isShared
-}
+func (c Config) allows(r risk) bool { return slices.Contains(c.Allow, r.word) }
 
 // uncopyable says why a workload with such Pods may not be copied; nil if it may. It warns of what the user has allowed.
 func (r Request) uncopyable(t deployed.Target, pod copies.PodRisks) error {
@@ -78,7 +55,7 @@ func (r Request) uncopyable(t deployed.Target, pod copies.PodRisks) error {
 		return fault.WithRemedy(fault.BadInput(fault.Untestable(fmt.Errorf("a copy of %s would not work: %s", t, why))),
 			fault.Remedy{Flag: "--live", Text: "; --live tests the object itself"})
 	}
-	for _, risk := range []struct{ word, why string }{{allowVolumes, pod.Volumes}, {allowRegistry, pod.Registry}} {
+	for _, risk := range []struct{ word, why string }{{allow.Volumes, pod.Volumes}, {allow.Registry, pod.Registry}} {
 		switch {
 		case risk.why == "":
 		case slices.Contains(r.Allow, risk.word):
@@ -92,8 +69,8 @@ func (r Request) uncopyable(t deployed.Target, pod copies.PodRisks) error {
 
 // refusal says why a workload may not be copied or changed without Allow; nil if it may.
 func (r Request) refusal(plan kube.Plan) error {
-	if plan.System != "" && !slices.Contains(r.Allow, allowSystem) {
-		return refuse(allowSystem, "the cluster itself needs this workload: "+plan.System)
+	if plan.System != "" && !slices.Contains(r.Allow, allow.System) {
+		return refuse(allow.System, "the cluster itself needs this workload: "+plan.System)
 	}
 	for _, risk := range risksOf(plan, isServed(plan)) {
 		isInPlan := r.Trials.First == nil || slices.Contains(r.Trials.First.Risks, risk.word)

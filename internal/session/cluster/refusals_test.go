@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
@@ -32,21 +33,21 @@ func TestRefusal(t *testing.T) {
 		{"it has a Service", Request{Unattended: true}, served, ""},
 		{"a person is asked", Request{}, alone, ""},
 		{"--yes is not enough", Request{Unattended: true}, alone, "--allow consumer"},
-		{"it is allowed", Request{Unattended: true, Config: Config{Allow: []string{allowConsumer}}}, alone, ""},
+		{"it is allowed", Request{Unattended: true, Config: Config{Allow: []string{allow.Consumer}}}, alone, ""},
 		{"the object itself takes its messages anyway", Request{Unattended: true, Config: Config{Live: true}}, kube.Plan{}, ""},
 		{"it may join a cluster", Request{Unattended: true}, stateful, "--allow stateful"},
-		{"it may", Request{Unattended: true, Config: Config{Allow: []string{allowStateful}}}, stateful, ""},
+		{"it may", Request{Unattended: true, Config: Config{Allow: []string{allow.Stateful}}}, stateful, ""},
 		{"a consumer with a Service", Request{}, does(consumer, false), "--allow consumer"},
-		{"that is allowed", allowed(allowConsumer), does(consumer, false), ""},
+		{"that is allowed", allowed(allow.Consumer), does(consumer, false), ""},
 		{"it has a test queue", Request{Unattended: true}, does(consumer, true), ""},
 		{"a worker with beat", Request{}, does(scheduler, true), "--allow scheduler"},
-		{"beat is allowed", allowed(allowScheduler), does(scheduler, true), ""},
-		{"the word for a consumer is not enough", allowed(allowConsumer), does(scheduler, true), "--allow scheduler"},
-		{"that allows no consumer", allowed(allowScheduler), does(scheduler, false), "--allow consumer"},
+		{"beat is allowed", allowed(allow.Scheduler), does(scheduler, true), ""},
+		{"the word for a consumer is not enough", allowed(allow.Consumer), does(scheduler, true), "--allow scheduler"},
+		{"that allows no consumer", allowed(allow.Scheduler), does(scheduler, false), "--allow consumer"},
 		{"it has peers", Request{Unattended: true}, does(peers, false), "--allow stateful"},
 		{"a person is asked about them", Request{}, does(peers, false), ""},
 		{"system", Request{}, system, "--allow system"},
-		{"system is allowed", Request{Config: Config{Allow: []string{allowSystem}}}, system, ""},
+		{"system is allowed", Request{Config: Config{Allow: []string{allow.System}}}, system, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if err := c.refusal(c.plan); (err == nil) != (c.says == "") || err != nil && !strings.Contains(fault.Message(err), c.says) {
@@ -74,20 +75,20 @@ func TestCopyIsIsolated(t *testing.T) {
 		spec  corev1.PodSpec
 		needs string
 	}{
-		"NFS":                {mounts(corev1.VolumeSource{NFS: &corev1.NFSVolumeSource{}}, false), allowVolumes},
-		"a bucket":           {mounts(corev1.VolumeSource{CSI: &corev1.CSIVolumeSource{}}, false), allowVolumes},
-		"any other kind":     {mounts(corev1.VolumeSource{ISCSI: &corev1.ISCSIVolumeSource{}}, false), allowVolumes},
+		"NFS":                {mounts(corev1.VolumeSource{NFS: &corev1.NFSVolumeSource{}}, false), allow.Volumes},
+		"a bucket":           {mounts(corev1.VolumeSource{CSI: &corev1.CSIVolumeSource{}}, false), allow.Volumes},
+		"any other kind":     {mounts(corev1.VolumeSource{ISCSI: &corev1.ISCSIVolumeSource{}}, false), allow.Volumes},
 		"mounted read-only":  {mounts(corev1.VolumeSource{NFS: &corev1.NFSVolumeSource{}}, true), ""},
 		"a store of secrets": {mounts(corev1.VolumeSource{CSI: &corev1.CSIVolumeSource{ReadOnly: new(true)}}, false), ""},
 		"a claim":            {mounts(corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{}}, false), ""},
-		"a live claim":       {mounts(corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "live"}}, false), allowVolumes},
+		"a live claim":       {mounts(corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "live"}}, false), allow.Volumes},
 		"that, read-only":    {mounts(corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "live"}}, true), ""},
-		"a registry":         {corev1.PodSpec{}, allowRegistry},
+		"a registry":         {corev1.PodSpec{}, allow.Registry},
 	} {
 		said := ""
 		r := Request{Tell: func(e event.Event) error { said += e.(event.Notice).Text; return nil }}
 		risks := copies.RisksOf(corev1.PodTemplateSpec{Spec: c.spec}, "live")
-		if c.needs == allowRegistry {
+		if c.needs == allow.Registry {
 			risks.Registry = "it may register itself"
 		}
 		err := r.uncopyable(deployed.Target{}, risks)

@@ -25,15 +25,16 @@ type dependencies struct {
 func (t *copyTrials) findDependencies(ctx context.Context) *dependencies {
 	d := &dependencies{}
 	d.Unknown = "no sidecar sees its connections"
-	if t.counters.Peers() == nil {
+	seen := t.counters.AllContacts()
+	if !seen.Known {
 		return d
 	}
-	peers, known := t.counters.Contacts(t.copy.Instances())
-	if !known {
-		return d
+	peers := seen.All
+	if t.boundary.IsFenced() { // what the copy has only tried to reach holds no lock
+		peers = seen.Reached
 	}
 	var err error
-	if d.relayed, d.Others, err = t.copy.Dependencies(ctx, peers, t.counters.Hosts()); err != nil {
+	if d.relayed, d.Others, err = t.copy.Dependencies(ctx, peers, seen.Hosts); err != nil {
 		d.Unknown = "its dependencies are not known: " + err.Error()
 		return d
 	}

@@ -44,8 +44,8 @@ type traits struct {
 	waiting   []scenarios.Hit
 	// unrehearsed: no live Pod can be relied on to run, so nothing is tried on one.
 	unrehearsed bool
-	// fence is nil unless the test brings something along. It is known once the workload is read.
-	fence *fencing
+	// boundary says what the test shares. It is known once the workload is read.
+	boundary *boundary
 }
 
 // trials are run on a subject, one at a time.

@@ -46,7 +46,7 @@ func (i inspection) takeover(tools instruments) takeover {
 		t.rehearse = func(context.Context) error { return nil }
 	}
 	i.subject.protect(&t, tools)
-	if i.fence.stands() {
+	if i.boundary.IsFenced() {
 		t.workload = fenced{lifecycle: t.workload, inspection: i, listensFor: tools.podsLiveFor}
 	}
 	return t

@@ -1,33 +1,39 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"net/netip"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/sidecar"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/workload/kube/counters"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/trial"
 )
 
-// checkIsolated refuses the copy of a worker before it exists: it would take real messages as soon as it starts.
-func (s *copied) checkIsolated() error {
-	if s.file.Traffic.Queue == nil {
+// checkWorker refuses the copy of a worker before it exists, because it would take real messages as soon as it starts.
+// A fence removes any doubt about that.
+func (i inspection) checkWorker() error {
+	worker := i.boundary.copy
+	if worker == nil || i.file.Traffic.Queue == nil {
 		return nil
 	}
-	switch doubt, err := s.workload.Isolation(); {
+	switch doubt, err := worker.Isolation(); {
 	case err != nil:
-		return fault.BadInput(fmt.Errorf("a copy of %s would take real messages: %w (docs/workers.md)", s.workload.Original(), err))
-	case doubt == "":
-	case slices.Contains(s.Allow, allowConsumer):
-		s.Tell.Notice("WARNING: the copy may take real messages: " + doubt)
+		return fault.BadInput(fmt.Errorf("a copy of %s would take real messages: %w (docs/workers.md)",
+			worker.Original(), err))
+	case doubt == "", i.boundary.IsFenced():
+	case i.AllowsConsumer():
+		i.Tell.Notice("WARNING: the copy may take real messages: " + doubt)
 	default:
-		return refuse(allowConsumer, fmt.Sprintf("a copy of %s may take real messages: %s", s.workload.Original(), doubt))
+		return refuse(allow.Consumer, fmt.Sprintf("a copy of %s may take real messages: %s", worker.Original(), doubt))
 	}
 	return nil
 }
@@ -75,46 +81,35 @@ func sentMessages(file scenarios.File) string {
 	return fmt.Sprintf("messages to queue %s of %s, at up to %s", q.Name, where, units.Rate(file.PeakRate()))
 }
 
-// watchedWorker is the copy of a worker, whose sidecar sees what no setting shows.
-type watchedWorker struct {
-	counted
-	request    Request
-	liveBroker func(netip.AddrPort) string
-	// replacing is held while the Pods of the trial change.
-	replacing sync.Mutex
-	said      sync.Once
-}
-
-func (w *watchedWorker) Apply(ctx context.Context, settings trial.Settings, fresh bool) (bool, error) {
-	w.replacing.Lock()
-	defer w.replacing.Unlock()
-	return w.counted.Apply(ctx, settings, fresh)
-}
-
-// awaitLiveBroker is an alarm. It looks from the start of the Pod on, because a worker needs no load to take messages.
-func (w *watchedWorker) awaitLiveBroker(ctx context.Context) error {
-	warn := func(text string) { w.said.Do(func() { w.request.Tell.Notice("WARNING: " + text) }) }
-	var peers []netip.AddrPort
-	seen := false
-	for next := time.Tick(100 * time.Millisecond); ctx.Err() == nil && w.counters.Peers() != nil; <-next {
-		w.replacing.Lock()
-		peers, seen = w.counters.Contacts(w.Instances())
-		w.replacing.Unlock()
-		for _, peer := range peers {
-			address := w.liveBroker(peer)
+// liveBrokerAlarm returns the alarm for a worker's copy whose sidecar sees the live broker, which no setting may show.
+// It looks from the start of the Pod on, because a worker needs no load to take messages.
+func (s *copied) liveBrokerAlarm(c *counters.Counters) runner.Alarm {
+	liveBroker := s.workload.LiveBroker()
+	var said sync.Once
+	warn := func(text string) { said.Do(func() { s.Tell.Notice("WARNING: " + text) }) }
+	return func(ctx context.Context) error {
+		if s.boundary.IsFenced() { // the copy's attempts take no message, and a connection is a breach
+			return nil
+		}
+		var seen sidecar.Contacts
+		for next := time.Tick(100 * time.Millisecond); ctx.Err() == nil && c.Peers() != nil; <-next {
+			seen = c.AllContacts()
+			address := cmp.Or(lists.Map(seen.All, liveBroker)...)
 			if address == "" {
 				continue
 			}
-			err := fmt.Errorf("the copy of %s connects to the live broker at %s, and may have taken real messages: find that address in "+
-				"its code, image or files, and lead it to the test broker in copy_patch", w.Original(), address)
-			if !slices.Contains(w.request.Allow, allowBroker) {
-				return fault.WithRemedy(err, fault.Allow("if it reads no queue there,", allowBroker))
+			err := fmt.Errorf("the copy of %s connects to the live broker at %s, and may have taken real messages: "+
+				"find that address in its code, image or files, and lead it to the test broker in copy_patch",
+				s.workload.Original(), address)
+			if !slices.Contains(s.Allow, allow.Broker) {
+				return fault.WithRemedy(err, fault.Allow("if it reads no queue there,", allow.Broker))
 			}
 			warn(err.Error())
 		}
+		if !seen.Known {
+			warn("no sidecar has shown the copy's connections, so Plimsoll does not know whether it connects to the " +
+				"live broker")
+		}
+		return nil
 	}
-	if !seen {
-		warn("no sidecar has shown the copy's connections, so Plimsoll does not know whether it connects to the live broker")
-	}
-	return nil
 }

@@ -9,13 +9,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/ci"
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
 	"github.com/plimsoll/plimsoll/internal/lists"
-	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/release"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
 )
@@ -92,7 +92,7 @@ func (p *planner) readRelease(ctx context.Context, say func(string)) (err error)
 	case p.Kind && *p.Cluster.Kubectl.Context != "":
 		err = errors.New("with --kind the pipeline starts a cluster of its own; leave out --context")
 	}
-	if err := errors.Join(err, p.Cluster.ValidateAllow()); err != nil {
+	if err := errors.Join(err, allow.InCluster.Validate(p.Cluster.Allow)); err != nil {
 		return fault.BadInput(err)
 	}
 	if len(p.Release.Manifests) == 0 {
@@ -142,7 +142,7 @@ func (p *planner) describe() (err error) {
 
 // sharingNote returns the note that says which hosts the job may share.
 func (p *planner) sharingNote() string {
-	if slices.Contains(p.Cluster.Allow, cluster.AllowShared) {
+	if slices.Contains(p.Cluster.Allow, allow.Shared) {
 		return "WARNING: with --allow shared, each pull request may reach any host, and migrate any database there."
 	}
 	var hosts []string

@@ -11,7 +11,8 @@ import (
 )
 
 func TestAcceptedHostsAreSavedAndTheSearchCanBeResumed(t *testing.T) {
-	const rest = "traffic: {hits: [{name: a, path: /}]}\nscenarios: [{name: s, kind: soak, rate: 50/s, for: 1m}]\n"
+	const rest = "traffic: {hits: [{name: a, path: /}]}\nscenarios: [{name: s, kind: soak, rate: 50/s, for: 1m}]\n" +
+		"slos: [errors < 1%]\n"
 	const keys = "kind: kubernetes, object: deploy/web, port: 80, containers: [{name: app}]"
 	w := scenarios.Workload{Name: "web", Object: "deploy/web", Port: 80, Replicas: 1, Namespace: "shop"}
 	w.Containers = []scenarios.Container{{Name: "app", Tune: true}}
@@ -52,7 +53,7 @@ func TestHostsThatNoFileKeepsBecomeFlagsOfTheNextCommand(t *testing.T) {
 	r := NewReader(Config{}, nil)
 	s := &Subject{Path: "-"}
 	r.SaveHosts(s, []string{"db"})
-	if got := r.TuneCommand(*s, "shop"); !strings.Contains(got, "--allow host=db") {
+	if got := r.TuneCommand(*s, "shop"); !strings.Contains(got, "--allow 'host=db'") {
 		t.Errorf("got %s", got)
 	}
 }

@@ -57,10 +57,8 @@ type Testbed struct {
 	EmptyVolumes []string
 	// OwnCalls becomes a warning once the copy has called the live Pods by their own address. It may be nil.
 	OwnCalls *string
-	// OutsideCalls returns a warning unless the copy has connected only to its throwaway Pods. It may be nil.
+	// OutsideCalls returns a warning if a changed copy has connected to what nobody has accepted. It may be nil.
 	OutsideCalls func() []string
-	// SharesNothing is true if the copy runs behind a proven fence, or if its settings name only Pods of the test.
-	SharesNothing bool
 	// AcceptedHosts are those that a person has accepted with the plan. The run saves them in the scenario file.
 	AcceptedHosts []string
 	// Agreement is what the user has accepted for the copy.

@@ -10,6 +10,7 @@ import (
 
 	core "k8s.io/api/core/v1"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
@@ -44,10 +45,8 @@ type Plan struct {
 	SharedNames []string
 	// Hosts are those that the settings of the copy name.
 	Hosts deployed.Hosts
-	// Fenced is true if the test runs behind a fence, provided that its proof succeeds. NoFence says why a test that
-	// brings something along has none.
-	Fenced  bool
-	NoFence string
+	// Sharing says what the test shares with the live system.
+	Sharing allow.Sharing
 	// Lacks has a sentence for each thing that the workload has or would get, and that the copy does without.
 	Lacks []string
 	// Version is nil if the copy runs the deployed version.
@@ -185,8 +184,8 @@ type VersionPlan struct {
 	Deployed bool
 	// IsNew is false if the copy runs the deployed version, and differs only in what the test brings along.
 	IsNew bool
-	// Brings has a line for each workload and Job that the test brings along. Jobs has the names of those Jobs.
-	Brings, Jobs []string
+	// Brings has a line for each workload and Job that the test brings along.
+	Brings []string
 	// InitContainers run before each trial, and are the usual place of a migration.
 	InitContainers []string
 	// Images has a line such as "app runs shop/web:2" for each container that gets another image.

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-
-	"github.com/plimsoll/plimsoll/internal/workload/kube"
 )
 
 // variable returns the key env of a container with one variable.
@@ -20,20 +18,20 @@ func TestDependenciesWithoutAHostAreShared(t *testing.T) {
 	const minio = "env: [{name: S3_ENDPOINT, value: 'http://db:9000'}, {name: S3_BUCKET, value: uploads}, " +
 		"{name: AWS_ACCESS_KEY_ID, value: minio}]"
 	for _, c := range []struct{ settings, want string }{
-		{variable("SQS_QUEUE_NAME", "orders"), "a queue in SQS_QUEUE_NAME of container app"},
-		{variable("INPUT", "projects/acme/subscriptions/orders"), "a queue in INPUT of container app"},
-		{"args: [--pubsub-topic, orders]", "a queue in --pubsub-topic of container app"},
-		{variable("BACKUPS", "gs://shop/db"), "a bucket in BACKUPS of container app"},
-		{variable("MEDIA_BUCKET", "shop"), "a bucket in MEDIA_BUCKET of container app"},
-		{variable("URL", "vault:secret/data/db#url"), "a vault in URL of container app"},
-		{variable("DB", "arn:aws:secretsmanager:eu-west-1:1:secret:db"), "a vault in DB of container app"},
-		{variable("DB", "projects/a/locations/b/clusters/c/instances/d"), "a cloud resource in DB of container app"},
+		{variable("SQS_QUEUE_NAME", "orders"), "queue/SQS_QUEUE_NAME"},
+		{variable("INPUT", "projects/acme/subscriptions/orders"), "queue/INPUT"},
+		{"args: [--pubsub-topic, orders]", "queue/pubsub-topic"},
+		{variable("BACKUPS", "gs://shop/db"), "bucket/BACKUPS"},
+		{variable("MEDIA_BUCKET", "shop"), "bucket/MEDIA_BUCKET"},
+		{variable("URL", "vault:secret/data/db#url"), "vault/URL"},
+		{variable("DB", "arn:aws:secretsmanager:eu-west-1:1:secret:db"), "vault/DB"},
+		{variable("DB", "projects/a/locations/b/clusters/c/instances/d"), "resource/DB"},
 		{variable("DB", "jdbc:postgresql:///a?cloudSqlInstance=aa:b-c1:d"), "aa:b-c1:d"},
 		{variable("CACHE_SERVICE", "cache"), "cache"},
 		{variable("DB_HOST", "alias"), "alias db.production"},
-		{"args: [] | serviceAccountName: backups", "a cloud identity of ServiceAccount backups"},
+		{"args: [] | serviceAccountName: backups", "identity/serviceaccount-backups"},
 		{"args: [--replicaof, cache.production, '6379']", "cache.production"},
-		{"volumeMounts: [{name: a}] | volumes: [{name: a, csi: {driver: " + vaultDriver + "}}]", "a vault in volume a"},
+		{"volumeMounts: [{name: a}] | volumes: [{name: a, csi: {driver: " + vaultDriver + "}}]", "vault/a"},
 
 		{minio, ""},
 		{variable("SQS_QUEUE_NAME", ""), ""},
@@ -44,27 +42,13 @@ func TestDependenciesWithoutAHostAreShared(t *testing.T) {
 		r := withDatabase(c.settings)
 		r.installed = append(r.installed, backupAccount,
 			coreObject("Service", "shop", "alias", "spec: {type: ExternalName, externalName: db.production.}"))
-		if got := strings.Join(r.mustOpen(t).hosts.Shared(), " "); got != c.want {
+		if got := sharedNames(r.mustOpen(t)); got != c.want {
 			t.Errorf("%s: the test shares %q, want %q", c.settings, got, c.want)
 		}
 	}
 }
 
 const vaultDriver = "secrets-store.csi.k8s.io"
-
-func TestOnlyAThrowawayBrokerEndsTheWarning(t *testing.T) {
-	for settings, warns := range map[string]bool{
-		variable("SQS_QUEUE_NAME", "orders"):    true,
-		variable("NATS_SUBSCRIPTION", "orders"): true,
-		variable("AMQP_URL", "amqp://db"):       false,
-	} {
-		var plan kube.Plan
-		withDatabase(settings).mustOpen(t).planConduct(t.Context(), &plan)
-		if (plan.Broker != "") != warns {
-			t.Errorf("%s: the warning is %q", settings, plan.Broker)
-		}
-	}
-}
 
 func TestThrowawayPodHasNoCloudIdentity(t *testing.T) {
 	r := withDatabase("")

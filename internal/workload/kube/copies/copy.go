@@ -8,6 +8,7 @@ import (
 	core "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
@@ -118,11 +119,8 @@ func (k *Copy) Pod() core.PodTemplateSpec {
 	return t
 }
 
-// NamedHosts returns the hosts that the settings of the copy name.
-func (k *Copy) NamedHosts() []deployed.Host { return k.hosts.Named }
-
-// Shared returns a name for each thing outside the test that the settings of its Pods lead to.
-func (k *Copy) Shared() []string { return k.hosts.Shared() }
+// Shared returns each thing outside the test that the settings of its Pods lead to.
+func (k *Copy) Shared() []allow.Dependency { return k.hosts.Shared() }
 
 // PlannedObject returns the manifest of the copy's Deployment before any trial has changed it.
 func (k *Copy) PlannedObject(context.Context) (objects.Object, error) { return k.manifest, nil }

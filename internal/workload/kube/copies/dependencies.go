@@ -6,12 +6,12 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
+	"strings"
 
 	core "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
@@ -27,11 +27,13 @@ type Dependency struct {
 // mostHosts limits the names that a sidecar looks up, and the dependencies that it relays.
 const mostHosts = 32
 
-// HostsToLookUp returns the host names in the settings of the copy. Only its Pod can tell where they lead.
-func (k *Copy) HostsToLookUp() (names []string) {
-	for _, h := range k.hosts.Named {
-		if _, notAnAddress := netip.ParseAddr(h.Name); notAnAddress != nil && len(names) < mostHosts {
-			names = append(names, h.Name)
+// HostsToLookUp returns the host names in the settings of the copy, and then the accepted ones, which may be in its
+// image. Only its Pod can tell where they lead.
+func (k *Copy) HostsToLookUp(accepted []string) (names []string) {
+	for _, name := range append(lists.Map(k.hosts.Named, func(h deployed.Host) string { return h.Name }), accepted...) {
+		_, notAnAddress := netip.ParseAddr(name)
+		if notAnAddress != nil && !strings.Contains(name, "/") && len(names) < mostHosts {
+			names = lists.AppendNew(names, name)
 		}
 	}
 	return names
@@ -42,15 +44,11 @@ func (k *Copy) HostsToLookUp() (names []string) {
 // addresses of HostsToLookUp.
 func (k *Copy) Dependencies(ctx context.Context, peers []netip.AddrPort, resolved map[string][]netip.Addr,
 ) (relayed []Dependency, others []string, _ error) {
-	services, err := objects.ListAll(ctx, k.Client().Typed.CoreV1().Services(k.Target().Namespace).List)
+	d, err := k.ReadDirectory(ctx, resolved)
 	if err != nil {
-		return nil, nil, fmt.Errorf("list the Services: %w", err)
+		return nil, nil, err
 	}
-	pods, err := k.listPods(ctx, "")
-	if err != nil {
-		return nil, nil, fmt.Errorf("list the Pods: %w", err)
-	}
-	d := directory{pod: k.Pod().Spec, resolved: resolved, services: services.Items, pods: pods}
+	d.pod = k.Pod().Spec
 	d.ownPorts = append(containerPorts(d.pod), uint16(k.File().Workload.Port))
 	relayed, others = d.sort(slices.DeleteFunc(slices.Clone(peers), k.IsNoDependency))
 	return relayed, others, nil
@@ -76,21 +74,23 @@ func containerPorts(pod core.PodSpec) (all []uint16) {
 	return all
 }
 
-// directory knows by which names a Pod reaches an address.
-type directory struct {
+// Directory knows by which names a Pod reaches an address.
+type Directory struct {
 	pod      core.PodSpec
 	resolved map[string][]netip.Addr
 	// services and pods are those of the Pod's namespace.
 	services []core.Service
 	pods     []core.Pod
+	// listener is the address of the listener of the fence; it may be empty.
+	listener string
 	// ownPorts are those on which the Pod listens. A relay can't listen on them too.
 	ownPorts []uint16
 }
 
 // sort is Copy.Dependencies for peers that are outside the Pod.
-func (d directory) sort(peers []netip.AddrPort) (relayed []Dependency, others []string) {
+func (d Directory) sort(peers []netip.AddrPort) (relayed []Dependency, others []string) {
 	portsOf := map[netip.Addr][]uint16{}
-	for _, peer := range peers {
+	for _, peer := range slices.DeleteFunc(slices.Clone(peers), d.isAgent) {
 		portsOf[peer.Addr().Unmap()] = append(portsOf[peer.Addr().Unmap()], peer.Port())
 	}
 	var taken []string
@@ -121,7 +121,7 @@ func (d directory) sort(peers []netip.AddrPort) (relayed []Dependency, others []
 
 // find returns the names of an address, and the ports that the Pod has used. If only the address of a Service was
 // seen, it returns all ports of that Service.
-func (d directory) find(address netip.Addr, seen []uint16) Dependency {
+func (d Directory) find(address netip.Addr, seen []uint16) Dependency {
 	found := Dependency{Address: address, Ports: slices.DeleteFunc(seen, func(port uint16) bool { return port == 0 })}
 	for _, alias := range d.pod.HostAliases {
 		if alias.IP == address.String() {
@@ -145,7 +145,7 @@ func (d directory) find(address netip.Addr, seen []uint16) Dependency {
 }
 
 // withAllPorts adds the other ports of a Service that the relay can have, because the Pod may use them now and then.
-func (d directory) withAllPorts(found Dependency) Dependency {
+func (d Directory) withAllPorts(found Dependency) Dependency {
 	service, _ := d.serviceAt(found.Address)
 	for _, port := range tcpPorts(service) {
 		if !slices.Contains(d.ownPorts, port) {
@@ -155,7 +155,7 @@ func (d directory) withAllPorts(found Dependency) Dependency {
 	return found
 }
 
-func (d directory) serviceAt(address netip.Addr) (core.Service, bool) {
+func (d Directory) serviceAt(address netip.Addr) (core.Service, bool) {
 	hasAddress := func(s core.Service) bool { return slices.Contains(s.Spec.ClusterIPs, address.String()) }
 	return lists.Find(d.services, hasAddress)
 }
@@ -170,10 +170,8 @@ func tcpPorts(s core.Service) (all []uint16) {
 }
 
 // headlessNames returns the names that headless Services give to the Pod with this address.
-func (d directory) headlessNames(address netip.Addr) (names []string) {
-	pod, isPod := lists.Find(d.pods, func(p core.Pod) bool {
-		return p.Status.Phase == core.PodRunning && p.Status.PodIP == address.String()
-	})
+func (d Directory) headlessNames(address netip.Addr) (names []string) {
+	pod, isPod := d.podAt(address)
 	for _, s := range d.services {
 		selectsIt := len(s.Spec.Selector) > 0 && labels.SelectorFromSet(s.Spec.Selector).Matches(labels.Set(pod.Labels))
 		if !isPod || !selectsIt || s.Spec.ClusterIP != core.ClusterIPNone {
@@ -189,7 +187,7 @@ func (d directory) headlessNames(address netip.Addr) (names []string) {
 
 // hostnames returns the forms of a name in the cluster's DNS, except those that the Pod's hosts file leads elsewhere.
 // A name that leads to a throwaway database must never lead to the shared one.
-func (d directory) hostnames(namespace, host string) []string {
+func (d Directory) hostnames(namespace, host string) []string {
 	return slices.DeleteFunc(deployed.Hostnames(namespace, host), func(name string) bool {
 		hasName := func(alias core.HostAlias) bool { return slices.Contains(alias.Hostnames, name) }
 		return slices.ContainsFunc(d.pod.HostAliases, hasName)

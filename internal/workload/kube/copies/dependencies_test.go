@@ -22,7 +22,7 @@ func TestWhichPeersARelayStandsInFor(t *testing.T) {
 	member := core.Pod{Spec: core.PodSpec{Hostname: "kv-0", Subdomain: "kv"}}
 	member.Labels = map[string]string{"app": "kv"}
 	member.Status = core.PodStatus{Phase: core.PodRunning, PodIP: "10.1.0.7"}
-	d := directory{
+	d := Directory{
 		pod: core.PodSpec{HostAliases: []core.HostAlias{{IP: "10.0.0.9", Hostnames: []string{"shadowed"}}}},
 		resolved: map[string][]netip.Addr{
 			"db.example.test": {netip.MustParseAddr("192.0.2.1"), netip.MustParseAddr("192.0.2.2")},

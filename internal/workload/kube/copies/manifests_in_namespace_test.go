@@ -17,6 +17,7 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	clienttesting "k8s.io/client-go/testing"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
@@ -121,43 +122,42 @@ func (r releaseInShop) mustOpen(t *testing.T) *Copy {
 	return k
 }
 
-func TestHostsOfAnotherNamespace(t *testing.T) {
-	for _, c := range []struct{ writtenFor, host, forbidden, want string }{
-		{"", "db", "", ""},
-		{"", "db.shop.svc.cluster.local", "", ""},
-		{"", "db.production", "", "production"},
-		{"", "db.production", "namespaces", "production"},
-		{"", "db.prod", "", "prod"},
-		{"", "db.prod", "namespaces", "prod"},
-		{"", "db-0.db.prod", "", "prod"},
-		{"", "db.production.svc", "", "production"},
-		{"", "db-0.db.production.svc.cluster.local", "", "production"},
-		{"", "10-0-0-1.production.pod.cluster.local", "", "production"},
-		{"", "kubernetes.default.svc", "", ""},
-		{"", "example.com", "namespaces", ""},
-		{"", "example.dev", "", ""},
-		{"", "10.0.0.1", "", ""},
-		{"", "prod-db.rds.example.com", "", ""},
-		{"shop", "prod-db.rds.example.com", "", ""},
-		{"paying", "prod-db.rds.example.com", "", "paying"},
-		{"paying", "10.0.0.1", "", "paying"},
-		{"paying", "db.paying", "", "paying"},
-		{"paying", "db", "", ""},
-		{"paying", "db.shop", "", ""},
+func TestWhichNamesAcceptAHost(t *testing.T) {
+	for _, c := range []struct {
+		host, accepted string
+		want           bool
+	}{
+		{"db", "db.shop.svc.cluster.local", true},
+		{"db.shop.svc.cluster.local", "db", true},
+		{"db-0.db.shop.svc", "db-0.db", true},
+		{"db.production.svc.cluster.local", "db.production", true},
+		{"db.production", "DB.production.svc.", true},
+		{"db.production", "db", false},
+		{"db.example.com", "db", false},
+		{"db.example.com", "example.com", false},
+		{"db.example.shop", "db.example", false},
+		{"db.shop.svc.other.local", "db", false},
 	} {
-		hosts := releaseInShop{
-			manifests: []string{webIn(c.writtenFor, fromConfigMap),
-				coreObject("ConfigMap", c.writtenFor, "web", "data: {DB_HOST: "+c.host+"}")},
-			installed: []string{coreObject("Namespace", "", "prod", "")},
-			forbidden: c.forbidden,
-		}.mustOpen(t).NamedHosts()
-		if len(hosts) != 1 || hosts[0].Name != c.host || !hosts[0].New || hosts[0].OtherNamespace != c.want {
-			t.Errorf("%+v: the hosts are %+v", c, hosts)
+		named := releaseInShop{
+			manifests: []string{webIn("", fromConfigMap), coreObject("ConfigMap", "", "web", "data: {DB_HOST: "+c.host+"}")},
+		}.mustOpen(t).Shared()
+		if len(named) != 1 || (allow.List{Hosts: []string{c.accepted}}).Accepts(named[0]) != c.want {
+			t.Errorf("%+v: the settings name %+v", c, named)
 		}
 	}
 }
 
-func TestOnlyANewHostOfTheManifestsNeedsAcceptance(t *testing.T) {
+func TestASecretThatCannotBeReadIsAcceptedByName(t *testing.T) {
+	k := releaseInShop{manifests: []string{webIn("", fromSecret)}, forbidden: "secrets"}.mustOpen(t)
+	if got := sharedNames(k); got != "secret/web" {
+		t.Errorf("the test shares %q", got)
+	}
+}
+
+// sharedNames returns the names that accept what the copy shares, with spaces between them.
+func sharedNames(k *Copy) string { return strings.Join(allow.Names(k.Shared()), " ") }
+
+func TestWhichHostsAreNew(t *testing.T) {
 	const literal = "env: [{name: DB_HOST, value: db.production}]"
 	patchTo := func(host string) string {
 		return `{"spec": {"containers": [{"name": "app", "env": [{"name": "DB_HOST", "value": "` + host + `"}]}]}}`
@@ -166,31 +166,31 @@ func TestOnlyANewHostOfTheManifestsNeedsAcceptance(t *testing.T) {
 	installedSecret := coreObject("Secret", "shop", "web", "data: {DB_HOST: ZGIucHJvZHVjdGlvbi5zdmM=}")
 	for name, c := range map[string]struct {
 		releaseInShop
-		isNew, isForeign bool
+		isNew bool
 	}{
-		"an argument": {releaseInShop{manifests: []string{webIn("", "args: [--db-host, db.production]")}}, true, true},
+		"an argument": {releaseInShop{manifests: []string{webIn("", "args: [--db-host, db.production]")}}, true},
 		"an alias": {releaseInShop{
-			manifests: []string{webIn("paying", " | hostAliases: [{ip: 10.0.0.1, hostnames: [db]}]")}}, true, true},
+			manifests: []string{webIn("paying", " | hostAliases: [{ip: 10.0.0.1, hostnames: [db]}]")}}, true},
 		"a mounted Secret": {releaseInShop{manifests: []string{
 			webIn("", "volumeMounts: [{name: v}] | volumes: [{name: v, secret: {secretName: web}}]"),
-			coreObject("Secret", "", "web", "stringData: {host: db.production}")}}, true, true},
+			coreObject("Secret", "", "web", "stringData: {host: db.production}")}}, true},
 		"the deployed version has it in a Secret": {releaseInShop{
 			manifests: []string{webIn("paying", literal)},
-			installed: []string{webIn("shop", fromSecret), installedSecret}}, false, false},
+			installed: []string{webIn("shop", fromSecret), installedSecret}}, false},
 		"only the ConfigMap has changed": {releaseInShop{
 			manifests: []string{webIn("", fromConfigMap),
 				coreObject("ConfigMap", "", "web", "data: {DB_HOST: db.production}")},
 			installed: []string{webIn("shop", fromConfigMap),
-				coreObject("ConfigMap", "shop", "web", "data: {DB_HOST: db}")}}, true, true},
+				coreObject("ConfigMap", "shop", "web", "data: {DB_HOST: db}")}}, true},
 		"the namespace's Secret names it": {releaseInShop{
 			manifests: []string{webIn("paying", fromSecret),
 				coreObject("Secret", "paying", "web", "stringData: {DB_HOST: db.paying}")},
-			installed: []string{installedSecret}}, true, false},
+			installed: []string{installedSecret}}, true},
 		"the patch replaces it": {releaseInShop{
-			manifests: []string{webIn("paying", literal)}, patch: patchTo("test.example.com")}, true, false},
+			manifests: []string{webIn("paying", literal)}, patch: patchTo("test.example.com")}, true},
 	} {
-		hosts := c.mustOpen(t).NamedHosts()
-		if len(hosts) != 1 || hosts[0].New != c.isNew || (hosts[0].OtherNamespace != "") != c.isForeign {
+		hosts := c.mustOpen(t).hosts.Named
+		if len(hosts) != 1 || hosts[0].New != c.isNew {
 			t.Errorf("%s: the hosts are %+v", name, hosts)
 		}
 	}

@@ -359,7 +359,6 @@ func (k *Copy) versionPlan() *kube.VersionPlan {
 	p := &kube.VersionPlan{Deployed: k.IsDeployed(), Temporary: k.temporaryNames, AbsentAccount: k.absentAccount}
 	p.Secrets = k.secretLines
 	p.Brings = k.describeThrowaways()
-	p.Jobs = deployed.ThrowawayNames(k.Next().Jobs)
 	p.IsNew = k.Next().Workload != nil || len(k.Next().Images) > 0
 	spec := k.Pod().Spec
 	p.Chart = k.Next().ChartLine

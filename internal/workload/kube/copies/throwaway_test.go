@@ -11,7 +11,9 @@ import (
 	core "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
@@ -87,7 +89,7 @@ func TestEveryNameOfAServiceLeadsToItsThrowaway(t *testing.T) {
 				t.Errorf("the twin of db selects Pod %d: %v", i, isSelected)
 			}
 		}
-		if !k.hosts.SharesNothing() {
+		if len(k.Shared()) > 0 {
 			t.Errorf("with %s the test shares %q", host, k.hosts.Shared())
 		}
 	}
@@ -103,14 +105,9 @@ func TestWhatATestWithADatabaseStillShares(t *testing.T) {
 		{"env: [{name: DB_HOST, value: db}]", "env: [{name: PGHOST, value: pg.example.com}]", "pg.example.com"},
 		{"env: [{name: DB_HOST, value: db}]", "env: [{name: PGHOST, value: db.production}]", "db.production"},
 	} {
-		hosts := withDatabase(c.web, migrationWith(c.job)).mustOpen(t).hosts
-		if got := strings.Join(hosts.Shared(), " "); got != c.want || hosts.SharesNothing() != (c.want == "") {
+		if got := sharedNames(withDatabase(c.web, migrationWith(c.job)).mustOpen(t)); got != c.want {
 			t.Errorf("%+v: it shares %q", c, got)
 		}
-	}
-	onlyAJob := releaseInShop{manifests: []string{webIn("", "")}, with: []string{migrationWith("")}}
-	if onlyAJob.mustOpen(t).hosts.SharesNothing() {
-		t.Error("a Job without a database shares nothing")
 	}
 }
 
@@ -222,9 +219,21 @@ func TestOutsidePeers(t *testing.T) {
 	}
 	resolved := map[string][]netip.Addr{"db.example.com": {netip.MustParseAddr("10.0.0.6")}}
 	peers = append(peers, netip.MustParseAddrPort("10.0.0.6:5432"))
-	got, err := r.mustOpen(t).OutsidePeers(t.Context(), peers, resolved)
-	want := []string{"Service cache", "10.0.0.4:443", "db.example.com at 10.0.0.6:5432"}
+	d, err := r.mustOpen(t).ReadDirectory(t.Context(), resolved)
+	got := lists.Map(d.Outside(peers), allow.Dependency.String)
+	want := []string{"cache (a Service)", "10.0.0.4 (10.0.0.4:443)", "db.example.com (10.0.0.6:5432)"}
 	if err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %q and %v, want %q", got, err, want)
+	}
+}
+
+func TestThePodOfTheLoadIsNoDependency(t *testing.T) {
+	var load core.Pod
+	load.Labels = map[string]string{"app.kubernetes.io/managed-by": "plimsoll"}
+	load.Status = core.PodStatus{Phase: core.PodRunning, PodIP: "198.18.1.9"}
+	d := Directory{pods: []core.Pod{load}}
+	peers := []netip.AddrPort{netip.MustParseAddrPort("198.18.1.9:52542")}
+	if relayed, others := d.sort(peers); len(relayed)+len(others)+len(d.Outside(peers)) > 0 {
+		t.Errorf("it is relayed as %v, forbids a stall as %q, or is outside as %v", relayed, others, d.Outside(peers))
 	}
 }

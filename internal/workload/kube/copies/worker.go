@@ -16,9 +16,6 @@ func (k *Copy) planConduct(ctx context.Context, p *kube.Plan) {
 	if p.Worker && !k.File().Traffic.Queue.InPod { // its test queue is on that broker
 		p.Broker = ""
 	}
-	if len(k.hosts.Redirects) > 0 && len(k.hosts.Shared()) == 0 { // the broker is a throwaway one
-		p.Broker = ""
-	}
 	p.Unread = k.podSettings.UnreadSourcesOfWorkers()
 }
 

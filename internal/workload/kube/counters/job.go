@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/sidecar"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
 	"github.com/plimsoll/plimsoll/trial"
@@ -30,6 +31,9 @@ func ForJob(ctx context.Context, c Config, copied *copies.JobCopy, raised bool) 
 	}
 	return Job{s, copied}, nil
 }
+
+// AllContacts returns what the sidecar has seen of the connections of the last run.
+func (j Job) AllContacts() sidecar.Contacts { return j.logs.AllContacts() }
 
 // RunOnce takes the duration from the samples: a Pod's status has only whole seconds.
 func (j Job) RunOnce(ctx context.Context, settings trial.Settings, longest time.Duration) (workload.JobRun, error) {

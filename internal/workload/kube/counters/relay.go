@@ -41,19 +41,20 @@ func (c *Counters) RelayState() (state sidecar.RelayState, started time.Time) {
 	return state, started
 }
 
-// Hosts returns the addresses that the first Pod under test has got for the names in LookUp.
-func (c *Counters) Hosts() sidecar.Hosts {
-	if targets := c.sidecars.targets(); len(targets) > 0 {
-		return c.sidecars.logs.Hosts(targets[0])
+// AllContacts returns what the sidecars have seen of the connections of the Pods under test, with the addresses of the
+// names in LookUp. Nothing is known with another source.
+func (c *Counters) AllContacts() sidecar.Contacts {
+	if c.sidecars == nil {
+		return sidecar.Contacts{}
 	}
-	return nil
+	return c.sidecars.logs.AllContacts()
 }
 
-// ReadContacts returns what the first Pod under test has connected to, and the addresses of its hosts, even if that Pod
-// has never started. The source must be the sidecar.
-func (c *Counters) ReadContacts(ctx context.Context) ([]netip.AddrPort, sidecar.Hosts) {
+// ReadContacts is AllContacts for the first Pod under test, even if that Pod has never started. The source must be the
+// sidecar.
+func (c *Counters) ReadContacts(ctx context.Context) sidecar.Contacts {
 	if targets := c.sidecars.targets(); len(targets) > 0 && targets[0].Pod.Name != "" {
 		return c.sidecars.logs.ReadContacts(ctx, targets[0])
 	}
-	return nil, nil
+	return sidecar.Contacts{}
 }

@@ -11,6 +11,7 @@ import (
 	core "k8s.io/api/core/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
@@ -81,8 +82,13 @@ func cloudDependency(name, value, endpoints string) string {
 	return sign.what
 }
 
-// cloudDependencies returns a description of each dependency without a host in the settings and volumes of the Pod.
-func (p PodSettings) cloudDependencies() (all []string) {
+// inCloud returns a dependency such as bucket/UPLOADS. what is like "a bucket", and where like " in volume data".
+func inCloud(what, name, where string) allow.Dependency {
+	return unnamedDependency(what[strings.LastIndexByte(what, ' ')+1:], name, what+where)
+}
+
+// cloudDependencies returns each dependency without a host in the settings and volumes of the Pod.
+func (p PodSettings) cloudDependencies() (all []allow.Dependency) {
 	endpoints := map[string]string{}
 	for _, h := range p.namedHosts() {
 		scheme, _, _ := strings.Cut(upTo(h.setting.value, "\n"), ":")
@@ -101,16 +107,16 @@ func (p PodSettings) cloudDependencies() (all []string) {
 				}
 				what := cloudDependency(name, value, endpoints[c.Name])
 				if what != "" && !ignoredLine.MatchString(value) {
-					all = lists.AppendNew(all, what+" in "+s.String())
+					all = append(all, inCloud(what, name, " in "+s.String()))
 				}
 			}
 		}
 	}
 	for _, v := range p.Volumes {
 		if v.CSI != nil && v.CSI.Driver == vaultDriver {
-			all = append(all, "a vault in volume "+v.Name)
+			all = append(all, inCloud(aVault, v.Name, " in volume "+v.Name))
 		} else if v.CSI != nil && bucketDriver.MatchString(v.CSI.Driver) {
-			all = append(all, "a bucket in volume "+v.Name)
+			all = append(all, inCloud("a bucket", v.Name, " in volume "+v.Name))
 		}
 	}
 	return all
@@ -122,12 +128,12 @@ var bucketDriver = regexp.MustCompile(`^(gcsfuse|s3|blob)\.csi\.`)
 // IsCloudIdentity reports whether a label or an annotation with this key gives a Pod an identity in a cloud.
 func IsCloudIdentity(key string) bool { return cloudDependency(key, "true", "") == aCloudIdentity }
 
-// cloudOfMetadata returns a description of each identity and vault that the labels and annotations of an object give.
-func cloudOfMetadata(o meta.ObjectMeta, owner string) (all []string) {
+// cloudOfMetadata returns each identity and vault that the labels and annotations of an object give.
+func cloudOfMetadata(o meta.ObjectMeta, owner string) (all []allow.Dependency) {
 	for _, marks := range []map[string]string{o.Labels, o.Annotations} {
 		for _, key := range slices.Sorted(maps.Keys(marks)) {
 			if what := cloudDependency(key, marks[key], ""); what == aVault || what == aCloudIdentity {
-				all = lists.AppendNew(all, what+" of "+owner)
+				all = append(all, inCloud(what, strings.ToLower(owner), " of "+owner))
 			}
 		}
 	}
@@ -135,11 +141,11 @@ func cloudOfMetadata(o meta.ObjectMeta, owner string) (all []string) {
 }
 
 // cloudDependencies returns the dependencies without a host of all Pods of the test. pods begins with the copy's.
-func (r *Reader) cloudDependencies(ctx context.Context, pods []PodSettings) (all []string) {
+func (r *Reader) cloudDependencies(ctx context.Context, pods []PodSettings) (all []allow.Dependency) {
 	for _, p := range pods {
-		all = lists.AppendNew(all, p.cloudDependencies()...)
+		all = append(all, p.cloudDependencies()...)
 	}
-	all = append(all, cloudOfMetadata(r.Template().ObjectMeta, "the copy")...)
+	all = append(all, cloudOfMetadata(r.Template().ObjectMeta, "the Pod")...)
 	accounts := []string{AccountOf(pods[0].PodSpec)}
 	for _, t := range r.next.Brought() {
 		if t.GetKind() != Job.Name { // a throwaway Pod has no identity but that of the default account

@@ -2,17 +2,14 @@ package deployed
 
 import (
 	"context"
-	"net/netip"
 	"regexp"
 	"slices"
 	"strings"
 
-	"golang.org/x/net/publicsuffix"
 	core "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
@@ -26,15 +23,8 @@ type Host struct {
 	// the namespace is known to lack that Service.
 	Service string
 	Absent  bool
-	// OtherNamespace is set if the host is new and the manifests bring it for another namespace than the test's. It
-	// is the namespace in the host's name if InCluster is true, and else the one for which the manifests are written.
-	OtherNamespace string
-	InCluster      bool
-}
-
-// HasName reports whether name is the name of the host, in any of the forms that the cluster's DNS has for it.
-func (h Host) HasName(name string) bool {
-	return withoutClusterDomain(strings.ToLower(strings.TrimSuffix(name, "."))) == withoutClusterDomain(h.Name)
+	// Aliases are the other forms that the cluster's DNS has for the name.
+	Aliases []string
 }
 
 // withoutClusterDomain returns db.shop for db.shop.svc and db.shop.svc.cluster.local, and other names unchanged.
@@ -47,11 +37,9 @@ type Hosts struct {
 	// Named are the hosts that lead out of the test, and Redirects are the Services that lead to its own Pods.
 	Named     []Host
 	Redirects []Redirect
-	// Linked are the other Services that a setting refers to, with or without an address.
-	Linked []string
-	// Cloud describes the dependencies that have no host in the settings, such as "a bucket in S3_BUCKET of container
-	// app". It is only filled for a test that brings a workload along.
-	Cloud []string
+	// Unnamed are the dependencies that have no host in the settings: the other Services that a setting refers to, and
+	// the queues, buckets, vaults and identities of a cloud.
+	Unnamed []allow.Dependency
 	// Unread are the ConfigMaps and Secrets that were not read, and that may name more hosts.
 	Unread []string
 }
@@ -61,26 +49,16 @@ type Hosts struct {
 func (r *Reader) Hosts(ctx context.Context, sources SettingSources, pod, unpatched core.PodSpec) Hosts {
 	brought := sources.settingsOf(r.next.Brought())
 	pods := append([]PodSettings{sources.Resolve(pod)}, brought...)
-	dns := clusterDNS{Reader: r, services: slices.Concat(sources.services, r.next.Services()), known: map[string]bool{}}
+	dns := clusterDNS{Reader: r, services: slices.Concat(sources.services, r.next.Services())}
 	hosts := Hosts{Redirects: r.Redirects(sources.services)}
-	hosts.Linked = linkedServices(pods, dns.services, hosts.Redirects)
+	hosts.Unnamed = append(dns.linkedServices(pods, hosts.Redirects), r.cloudDependencies(ctx, pods)...)
 	named := dns.withoutRedirected(namedHostsOf(pods), hosts.Redirects)
-	beforePatch := r.hostKeys(named)
-	if !equality.Semantic.DeepEqual(pod, unpatched) {
-		beforePatch = r.hostKeys(namedHostsOf(append(brought, sources.Resolve(unpatched))))
-	}
-	inUse := beforePatch
+	inUse := r.hostKeys(named)
 	if r.next.HasManifests() {
 		inUse = r.hostKeys(r.deployedHosts(ctx))
+	} else if !equality.Semantic.DeepEqual(pod, unpatched) {
+		inUse = r.hostKeys(namedHostsOf(append(brought, sources.Resolve(unpatched))))
 	}
-	// The namespace's own ConfigMaps and Secrets may name any host, and so may the user's patch.
-	ofNamespace := r.hostKeys(slices.DeleteFunc(slices.Clone(named), func(h namedHost) bool {
-		return h.setting.source == "" || sources.isFromManifests(h.setting)
-	}))
-	ofManifests := r.hostKeys(slices.DeleteFunc(slices.Clone(named), func(h namedHost) bool {
-		key := r.hostKey(h.name)
-		return ofNamespace[key] || (h.setting.source == "" && !beforePatch[key])
-	}))
 	listed := map[string]bool{}
 	for _, h := range named {
 		key := r.hostKey(h.name)
@@ -90,17 +68,13 @@ func (r *Reader) Hosts(ctx context.Context, sources SettingSources, pod, unpatch
 		listed[key] = true
 		host := Host{Name: h.name, Setting: h.where(), New: !inUse[key], Service: dns.localService(h.name)}
 		host.Absent = host.Service != "" && sources.servicesKnown && !hasService(sources.services, host.Service)
-		if host.New && ofManifests[key] && r.cluster != nil {
-			host.OtherNamespace, host.InCluster = dns.otherNamespace(ctx, h.name)
-		}
+		host.Aliases = r.aliases(h.name)
 		hosts.Named = append(hosts.Named, host)
 		if target := externalName(sources.services, host.Service); target != "" && !listed[r.hostKey(target)] {
 			listed[r.hostKey(target)] = true
-			hosts.Named = append(hosts.Named, Host{Name: target, Setting: "ExternalName of " + h.name, New: host.New})
+			hosts.Named = append(hosts.Named,
+				Host{Name: target, Setting: "ExternalName of " + h.name, New: host.New, Aliases: r.aliases(target)})
 		}
-	}
-	if len(hosts.Redirects) > 0 {
-		hosts.Cloud = r.cloudDependencies(ctx, pods)
 	}
 	for _, p := range pods {
 		for _, c := range p.containers {
@@ -139,6 +113,13 @@ func (r *Reader) hostKey(host string) string {
 		}
 	}
 	return short
+}
+
+// aliases returns all names that have the same hostKey as the host.
+func (r *Reader) aliases(host string) []string {
+	key := r.hostKey(host)
+	forms := append(Hostnames(r.original.Namespace, key), key+".svc", key+".svc.cluster.local")
+	return slices.DeleteFunc(forms, func(name string) bool { return r.hostKey(name) != key })
 }
 
 // hostKeys returns the set of the keys of these hosts.
@@ -230,14 +211,11 @@ type clusterDNS struct {
 	*Reader
 	// services are those of the namespace and of the manifests.
 	services []core.Service
-	// known holds the answers of isNamespace.
-	known map[string]bool
 }
 
 var (
 	// fullClusterName matches [[POD.]SERVICE.]NAMESPACE.svc[.DOMAIN], and the like for the address of a Pod.
 	fullClusterName = regexp.MustCompile(`^(?:(?:[^.]+\.)?([^.]+)\.)?([^.]+)\.(svc|pod)(\..+)?$`)
-	commonDomain    = regexp.MustCompile(`^(` + commonDomains + `)$`)
 	// statefulPod matches the name of a Pod of a StatefulSet.
 	statefulPod = regexp.MustCompile(`-\d+$`)
 )
@@ -264,49 +242,6 @@ func (d clusterDNS) localService(host string) string {
 		return labels[1]
 	}
 	return ""
-}
-
-// otherNamespace returns the namespace for which the manifests bring a host, or "" if that is the test's namespace.
-// inCluster is true if the host's name says so, and false if only the manifests are written for that namespace.
-func (d clusterDNS) otherNamespace(ctx context.Context, host string) (namespace string, inCluster bool) {
-	short := withoutClusterDomain(host)
-	labels := strings.Split(host, ".")
-	m := fullClusterName.FindStringSubmatch(host)
-	_, notIP := netip.ParseAddr(host)
-	switch {
-	case short == "kubernetes.default" || short == d.original.Namespace:
-		return "", false
-	case d.localService(host) != "" && (m == nil || short != host): // another domain may be another cluster's
-		return "", false
-	case m != nil && (m[1] != "" || short != host):
-		namespace = m[2]
-	case notIP != nil && (len(labels) == 2 || len(labels) == 3):
-		mayBeService := len(labels) == 2 || statefulPod.MatchString(labels[0])
-		if last := labels[len(labels)-1]; mayBeService && d.isNamespace(ctx, last) {
-			namespace = last
-		}
-	}
-	if namespace != "" && namespace != d.original.Namespace {
-		return namespace, true
-	}
-	if written := d.next.namespace(); written != d.original.Namespace {
-		return written, false
-	}
-	return "", false
-}
-
-// isNamespace reports whether the last label of a name such as db.prod is a namespace, and not a top-level domain. Many
-// words are both, and most users may not read other namespaces, so a word counts as a namespace in case of doubt.
-func (d clusterDNS) isNamespace(ctx context.Context, label string) bool {
-	if answer, asked := d.known[label]; asked {
-		return answer
-	}
-	_, err := d.cluster.Typed.CoreV1().Namespaces().Get(ctx, label, meta.GetOptions{})
-	_, isPublic := publicsuffix.PublicSuffix(label)
-	isCountry := len(label) == 2 && label != "qa"
-	isDomain := commonDomain.MatchString(label) || (isPublic && (isCountry || apierrors.IsNotFound(err)))
-	d.known[label] = err == nil || !isDomain
-	return d.known[label]
 }
 
 // ownName matches the variables with which a program tells its monitoring what the program itself is called.

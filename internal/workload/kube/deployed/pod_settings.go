@@ -125,13 +125,6 @@ type SettingSources struct {
 	services      []core.Service
 	servicesKnown bool
 	namespace     string
-	// broughtKeys holds the keys whose values come from the manifests, for each source that get has returned.
-	broughtKeys map[string][]string
-}
-
-// isFromManifests reports whether the value of the setting comes from a ConfigMap or a Secret of the manifests.
-func (from SettingSources) isFromManifests(s podSetting) bool {
-	return slices.Contains(from.broughtKeys[s.source], s.key)
 }
 
 // SettingSources returns the ConfigMaps and Secrets of the workload's namespace, and those of the next version's
@@ -142,7 +135,7 @@ func (r *Reader) SettingSources(ctx context.Context, secrets bool) SettingSource
 	namespace := r.original.Namespace
 	data := map[string]map[string]string{}
 	errs := map[string]error{}
-	sources := SettingSources{namespace: namespace, broughtKeys: map[string][]string{}}
+	sources := SettingSources{namespace: namespace}
 	sources.get = func(secret bool, name string) (map[string]string, error) {
 		key := sourceName(secret, name)
 		if data[key] != nil || errs[key] != nil {
@@ -152,7 +145,6 @@ func (r *Reader) SettingSources(ctx context.Context, secrets bool) SettingSource
 		case brought:
 			data[key] = DataOf(source.Object)
 			errs[key] = err
-			sources.broughtKeys[key] = source.Keys
 		case !secret:
 			m, err := api.ConfigMaps(namespace).Get(ctx, name, meta.GetOptions{})
 			if errs[key] = err; err == nil {

@@ -1,25 +1,43 @@
 package deployed
 
 import (
+	"cmp"
 	"errors"
 	"regexp"
 	"slices"
+	"strings"
 
-	core "k8s.io/api/core/v1"
-
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
-// This file finds what a test that brings its own dependencies still shares with the deployed version.
+// This file finds what a test shares with the deployed version.
 
-// Shared returns a name for each thing outside the test that the settings of its Pods lead to, or may lead to.
-func (h Hosts) Shared() []string {
-	names := lists.AppendNew(lists.Map(h.Named, func(host Host) string { return host.Name }), h.Linked...)
-	names = append(names, h.Cloud...)
-	for _, source := range h.Unread {
-		names = append(names, "any host in "+source)
+// Shared returns each thing outside the test that the settings of its Pods lead to, or may lead to.
+func (h Hosts) Shared() []allow.Dependency {
+	all := lists.Map(h.Named, func(host Host) allow.Dependency {
+		return allow.Dependency{Name: host.Name, Aliases: host.Aliases, Where: host.Setting}
+	})
+	unread := lists.Map(h.Unread, func(source string) allow.Dependency {
+		kind, name, _ := strings.Cut(source, " ")
+		return unnamedDependency(kind, name, "any host in "+source+", which can't be read")
+	})
+	for _, d := range slices.Concat(h.Unnamed, unread) {
+		if isListed := (allow.List{Hosts: allow.Names(all)}).Accepts(d); !isListed {
+			all = append(all, d)
+		}
 	}
-	return names
+	return all
+}
+
+// notInName matches what the name of an accepted dependency can't have.
+var notInName = regexp.MustCompile(`[^\w.-]+`)
+
+// unnamedDependency returns a dependency that has no host name. It gets a name such as secret/db, by which the user
+// accepts it.
+func unnamedDependency(kind, name, where string) allow.Dependency {
+	name = strings.Trim(notInName.ReplaceAllString(name, "-"), "-")
+	return allow.Dependency{Name: strings.ToLower(kind) + "/" + cmp.Or(name, "argument"), Where: where}
 }
 
 // manifestSources returns the ConfigMaps and Secrets as the manifests have them, without asking the cluster.
@@ -63,15 +81,19 @@ func (h namedHost) bypassesHostsFile() bool {
 
 // linkedServices returns the Services that the settings refer to without an address, as by the variable
 // DB_SERVICE_HOST, and that lead to no Pod of the test.
-func linkedServices(pods []PodSettings, services []core.Service, redirects []Redirect) (names []string) {
-	for _, s := range services {
-		refersToIt := func(p PodSettings) bool {
-			_, found := p.SettingForService(s.Name)
-			return found
-		}
-		if redirectOf(redirects, s.Name) < 0 && slices.ContainsFunc(pods, refersToIt) {
-			names = lists.AppendNew(names, s.Name)
+func (d clusterDNS) linkedServices(pods []PodSettings, redirects []Redirect) (all []allow.Dependency) {
+	for _, s := range d.services {
+		for _, p := range pods {
+			setting, found := p.SettingForService(s.Name)
+			if !found || redirectOf(redirects, s.Name) >= 0 {
+				continue
+			}
+			all = append(all, allow.Dependency{Name: s.Name, Aliases: d.aliases(s.Name), Where: setting})
+			if target := outsideHost(s.Spec.ExternalName); target != "" {
+				where := "ExternalName of " + s.Name
+				all = append(all, allow.Dependency{Name: target, Aliases: d.aliases(target), Where: where})
+			}
 		}
 	}
-	return names
+	return all
 }

@@ -48,6 +48,9 @@ func (v *NextVersion) Brought() []Throwaway {
 	return slices.Concat(v.Throwaways, v.Jobs)
 }
 
+// BringsWorkload reports whether the test brings a throwaway workload along. The version may be nil.
+func (v *NextVersion) BringsWorkload() bool { return v != nil && len(v.Throwaways) > 0 }
+
 // HasManifests reports whether the copy may take settings from manifests. The version may be nil.
 func (v *NextVersion) HasManifests() bool {
 	return v != nil && (v.Workload != nil || len(v.ForTests) > 0)
