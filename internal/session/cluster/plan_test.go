@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/preflight"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
@@ -50,6 +51,8 @@ func TestPlanOfAWorker(t *testing.T) {
 	plan := kube.Plan{Copy: "deploy/worker-plimsoll", Worker: true, Unread: []string{"Secret shop"},
 		Conduct: deployed.Conduct{Consumer: "container w runs Sidekiq"},
 		Patched: []string{"replaces variable REDIS_URL of container w", "adds variable DATABSE_URL to container w"}}
+	named := dependenciesNamed("test-redis secret/shop")
+	plan.Sharing = allow.Decide("workload.copy_patch changes it", named, allow.List{}, false)
 	golden.Check(t, "testdata/plan-worker.txt",
 		copyPlan(target, plan, file, Estimate{Trials: 1, Time: 4 * time.Minute}, nil, true).short.String())
 }
