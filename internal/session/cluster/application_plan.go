@@ -68,6 +68,7 @@ func (a *application) planText(found []inspection, plans []kube.Plan, estimate E
 		}
 		if s := plan.Sharing; s.Changed != "" {
 			b.line("changed", "%s: %s. It may migrate %s", t, s.Changed, sharedText(s))
+			b.noFence(s)
 			b.consent(s)
 		}
 		if !plan.Monitored || n == 0 { // all have the same SLOs

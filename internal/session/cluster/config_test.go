@@ -20,7 +20,7 @@ func TestValidate(t *testing.T) {
 		{Config: Config{Counters: "prometheus"}, want: "--metrics prometheus needs --prometheus-url"},
 		{Config: Config{AbortWhen: "up == 0"}, want: "--abort-when needs --prometheus-url"},
 		{Config: Config{Load: load.Config{From: "there"}}, want: `--load-from: "there" given; allowed: auto, here, job`},
-		{Config: Config{Allow: []string{"all"}}, want: `--allow: "all" given; allowed in a cluster: host=NAME, unfenced, shared, consumer`},
+		{Config: Config{Allow: []string{"all"}}, want: `--allow: "all" given; allowed in a cluster: host=NAME, unfenced, shared, consumer, broker, scheduler, registry, stateful, volumes, repeat, system, gitops, scale-down`},
 		{prometheus: prometheus.Config{URL: "prometheus:9090"}, want: `--prometheus-url: "prometheus:9090" given; allowed: an http or https address, or a Service such as svc/prometheus.monitoring:9090`},
 		{prometheus: prometheus.Config{URL: "ftp://a:secret@p%zz"}, want: `--prometheus-url: "ftp://xxxxx@p%zz" given; allowed: an http or https address, or a Service such as svc/prometheus.monitoring:9090`},
 		{prometheus: prometheus.Config{URL: "http://p", Headers: []string{"secret"}}, want: `--prometheus-header: allowed: 'NAME: VALUE'`},

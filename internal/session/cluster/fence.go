@@ -102,6 +102,7 @@ func (i inspection) agreeWithoutFence(ctx context.Context) error {
 	text := &planLines{}
 	text.migration(plan)
 	text.shares(plan)
+	text.consent(plan.Sharing)
 	text.risks(i.workload.Original(), plan)
 	i.planSecondCopy(ctx, text, plan)
 	i.Tell.Notice(text.short.String())

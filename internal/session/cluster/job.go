@@ -136,6 +136,7 @@ func (j *job) confirm(ctx context.Context, c connection) error {
 	}
 	plan.Sharing = j.boundary.Sharing
 	b.shares(plan)
+	b.consent(plan.Sharing)
 	for _, text := range plan.Patched {
 		b.line("patches", "%s", printable.Line(text))
 	}

@@ -265,13 +265,14 @@ func copyPlan(
 		}
 	}
 	b.shares(plan)
-	if q := file.Traffic.Queue; q != nil && q.Framework == scenarios.Sidekiq {
+	if q := file.Traffic.Queue; q != nil && q.Framework == scenarios.Sidekiq && !plan.Sharing.IsFenced() {
 		b.line("", "so a gem such as sidekiq-cron starts each periodic job a second time, unless the patch turns it off")
 	}
 	if estimate.Dependencies != "" && !plan.Sharing.SharesNothing() {
 		b.line("", "%s", estimate.Dependencies)
 	}
 	b.hosts(plan)
+	b.consent(plan.Sharing)
 	b.lines("lacks", plan.Lacks)
 	b.alerts(plan)
 	b.line("takes", "%s", estimate)

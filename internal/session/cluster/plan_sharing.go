@@ -28,7 +28,7 @@ func (b *planLines) migration(plan kube.Plan) {
 		text)
 }
 
-// shares says what the copy may reach outside the test, and what a yes to the plan accepts.
+// shares says what the copy may reach outside the test.
 func (b *planLines) shares(plan kube.Plan) {
 	s := plan.Sharing
 	if s.IsFenced() {
@@ -41,7 +41,7 @@ func (b *planLines) shares(plan kube.Plan) {
 		b.line("shares", "%s. What the requests do there is real", sharedText(s))
 	}
 	b.line("", alsoRun)
-	b.consent(s)
+	b.noFence(s)
 }
 
 // sharedText names what a changed copy without a fence may reach. Settings can't show that it reaches nothing.
@@ -53,11 +53,15 @@ func sharedText(s allow.Sharing) string {
 	return printable.Line(strings.Join(allow.Names(s.Named), ", ")) + ", and " + unseen
 }
 
-// consent says why the copy has no fence, and what the user accepts with a yes. It adds nothing if neither applies.
-func (b *planLines) consent(s allow.Sharing) {
+// noFence says why the copy has no fence, if it was to have one.
+func (b *planLines) noFence(s allow.Sharing) {
 	if s.NoFence != "" {
 		b.line("", "without a fence, nothing holds the copy back (%s)", s.NoFence)
 	}
+}
+
+// consent says what the user accepts with a yes, if the copy needs more than is accepted already.
+func (b *planLines) consent(s allow.Sharing) {
 	needs := s.Needs()
 	if len(needs) == 0 {
 		return
