@@ -2,6 +2,7 @@ package main
 
 import (
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -64,4 +65,23 @@ func TestComposeMistakes(t *testing.T) {
 	}
 	t.Chdir(sourceFolder)
 	golden.Check(t, "testdata/compose-mistakes.txt", all.String())
+}
+
+func TestAComposeFileNeedsItsHostsAccepted(t *testing.T) {
+	t.Chdir(t.TempDir())
+	t.Setenv("DOCKER_HOST", "unix://"+filepath.Join(t.TempDir(), "no.sock"))
+	saveFile(t, "compose.yaml", "services: {web: {image: web, env_file: .env}}")
+	saveFile(t, ".env", "DATABASE_URL=postgres://me:hunter2@orders.example.com/a\nREDIS_HOST=cache.example.com")
+	const check = "check compose.yaml --service web --port 80 --yes"
+	for flags, remedy := range map[string]string{
+		"":                                 "add --allow host=orders.example.com,host=cache.example.com\n",
+		" --allow host=orders.example.com": "add --allow host=cache.example.com\n",
+		" --allow host=orders.example.com,host=cache.example.com": "no.sock", // it goes on to the engine
+		" --allow shared": "no.sock",
+	} {
+		got := plimsoll(t, nil, strings.Fields(check+flags)...)
+		if !strings.Contains(got.Err, remedy) || strings.Contains(got.Err, "hunter2") {
+			t.Errorf("%q: want %q, and got %+v", flags, remedy, got)
+		}
+	}
 }

@@ -131,7 +131,7 @@ func TestKills(t *testing.T) {
 	l.write("shared.yaml", "services: {db: {image: localhost/shop, volumes: ['users-data:/tmp']}}\nvolumes: {users-data: {external: true}}")
 	l.run("check shared.yaml --service db --allow volumes", 2, "users-db writes to users-data")
 	l.write("joined.yaml", "services: {users-db: {image: localhost/shop}}\nnetworks: {default: {external: true, name: users-network}}")
-	l.run("check joined.yaml --service users-db --allow networks", 2, "has the name users-db")
+	l.run("check joined.yaml --service users-db --allow networks,host=network/users-network", 2, "has the name users-db")
 	instants := rand.New(rand.NewPCG(*seed, 0))
 	for range *kills {
 		var printed strings.Builder

@@ -42,7 +42,8 @@ func TestSecretsOfAComposeFileStayOutOfAllThatARunWrites(t *testing.T) {
 	printed := l.run("init compose.yaml --service web", 0)
 	l.write("web.docker.plimsoll.yaml", "workload: {kind: docker, compose: [compose.yaml], port: 8080, startup: 2m, containers: [{name: web}]}\n"+
 		"traffic: {hits: [{name: work, path: /work}]}"+brief)
-	out, _ := l.command("tune compose.yaml --service web --max-trials 1 --max-time 1m --yes --verbose").CombinedOutput()
+	const tune = "tune compose.yaml --service web --max-trials 1 --max-time 1m --yes --verbose --allow host=db,host=mq"
+	out, _ := l.command(tune).CombinedOutput()
 	if trials := l.report().Trials; len(trials) == 0 || trials[0].Observation.Load == nil {
 		t.Fatalf("no load ran:\n%s", out)
 	}

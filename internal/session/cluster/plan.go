@@ -330,8 +330,6 @@ func EnginePlan(host string, rows [][3]string, file scenarios.File, search bool,
 		b.repeats(file)
 	}
 	b.line("expects", "%s", sloText(file.SLOs))
-	b.line("shares", "whatever these containers call outside. What the requests do there is real")
-	b.line("", "timers, consumers and migrations also run in these containers")
 	for _, text := range warnings {
 		b.line("WARNING", "%s", printable.Line(text))
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
@@ -26,7 +27,8 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// openDocker asks nothing: what could touch the user's own containers is refused unless it was allowed.
+// openDocker opens an image or a Compose service. It asks only about hosts that nobody has accepted yet, and refuses
+// what could touch the user's own containers unless that was allowed.
 func (o Opener) openDocker(ctx context.Context, file scenarios.File, p Plan) (_ *testbed.Testbed, err error) {
 	if c := o.Cluster; c.Live || c.DryRun || c.AbortWhen != "" {
 		return nil, fault.BadInput(errors.New("--live, --dry-run and --abort-when are for a workload in a cluster; leave them out"))
@@ -42,9 +44,16 @@ func (o Opener) openDocker(ctx context.Context, file scenarios.File, p Plan) (_ 
 	if err != nil {
 		return nil, err
 	}
+	hosts, err := o.hostsOfProject(source, w.Hosts, p)
+	if err != nil {
+		return nil, err
+	}
 	originals, err := compose.Isolate(source, o.Cluster.Allow, w.Empty)
 	if err != nil {
 		return nil, err
+	}
+	if hosts.isFenced() {
+		compose.Fence(source)
 	}
 	if w.Containers = slices.Clone(w.Containers); p.Command == runlog.Capacity {
 		w.Containers = w.Containers[:1]
@@ -59,7 +68,11 @@ func (o Opener) openDocker(ctx context.Context, file scenarios.File, p Plan) (_ 
 	if err != nil {
 		return nil, err
 	}
-	o.Tell.Notice(dockerPlan(engine.Host, source, file, p, originals, risks))
+	o.Tell.Notice(dockerPlan(engine.Host, source, file, p, originals, risks, hosts))
+	if err := hosts.ask(ctx, o.Confirm); err != nil {
+		engine.Close()
+		return nil, err
+	}
 	options := container.Options{Workload: *w, Originals: originals, Version: o.Version, Say: o.Tell.Notice,
 		NameOf: func(service string) string { return service }}
 	if len(w.Containers) > 1 {
@@ -74,6 +87,7 @@ func (o Opener) openDocker(ctx context.Context, file scenarios.File, p Plan) (_ 
 	b := &testbed.Testbed{File: file, Build: project.Build(), Clock: testbed.Stopwatch(), Boosts: true,
 		Advise: project.Advise, Machine: func() trial.Machine { return project.Machine },
 		Close: sync.OnceValue(func() error { defer engine.Close(); return project.Close(context.Background()) })}
+	b.AcceptedHosts = allow.Names(hosts.missing)
 	b.Follow = func(_ context.Context, limits trial.Settings, soak func(*testbed.Testbed) error) error {
 		project.FollowAdvice(project.Advise(limits))
 		return soak(b)
@@ -97,7 +111,7 @@ func (o Opener) openDocker(ctx context.Context, file scenarios.File, p Plan) (_ 
 
 func dockerPlan(
 	host string, source *types.Project, file scenarios.File, p Plan,
-	originals map[string]*compose.Original, risks []compose.Risk,
+	originals map[string]*compose.Original, risks []compose.Risk, hosts containerHosts,
 ) string {
 	var tested, copied, warnings []string
 	for _, c := range file.Workload.Containers {
@@ -115,7 +129,8 @@ func dockerPlan(
 	}
 	return cluster.EnginePlan(host, [][3]string{{"reads", strings.Join(file.Workload.Compose, ", ")}, {"starts", starts},
 		{"skips", strings.Join(source.DisabledServiceNames(), ", "), ". If the test needs such a service, add --with NAME"},
-		{"copies", strings.Join(slices.Sorted(slices.Values(copied)), ", "), "; the trials write only to the copies"}},
+		{"copies", strings.Join(slices.Sorted(slices.Values(copied)), ", "), "; the trials write only to the copies"},
+		hosts.planRow()},
 		file, p.Search, warnings)
 }
 

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -48,7 +46,7 @@ func choose(p *types.Project, w scenarios.Workload, allowed []string, warn func(
 	}
 	mayBeNeeded := func(name string) bool {
 		undeclared := (len(all[entry].DependsOn) == 0 || !Awaited(p, name, "")) && (storeImage.MatchString(all[name].Image) || usualName.MatchString(name))
-		return test.Services[name].Name == "" && (w.Services != scenarios.NeededServices || undeclared || namesHost(test.Services, Names(p, all[name])))
+		return test.Services[name].Name == "" && (w.Services != scenarios.NeededServices || undeclared || namesHost(&test, Names(p, all[name])))
 	}
 	for open := p.ServiceNames(); slices.ContainsFunc(open, mayBeNeeded); {
 		i, more := slices.IndexFunc(open, mayBeNeeded), test
@@ -124,34 +122,7 @@ const SeccompFile = "seccomp-file"
 
 var (
 	seccompOption = regexp.MustCompile(`^seccomp[:=](.+)`)
-	// noHost are variables such as POSTGRES_USER, whose value often is the name of a service by chance.
-	noHost = regexp.MustCompile(`(?i)(USER|PASS|PASSWORD|_DB|DATABASE|(USER|DB|DATABASE|APP)_?NAME)$`)
 	// If a file does not say who needs a store or a step that sets one up, the tested service may: its code can hold the name.
 	storeImage = regexp.MustCompile(`(^|/)(postgres(ql)?|postgis|mysql|mariadb|mssql/server|mongo(db)?|redis|valkey|memcached|rabbitmq|(cp-)?kafka|nats|elasticsearch|opensearch|minio)(:|@|$)`)
 	usualName  = regexp.MustCompile(`(^|[-_])(init|migrat\w+|setup|seed)($|[-_])|^(db|database|redis|cache)$`)
 )
-
-// namesHost finds one of the names, as in DB_HOST=db, redis://cache, app:9000 or -h db, in variables, commands and mounted settings.
-func namesHost(services types.Services, names []string) bool {
-	var texts []string
-	for _, s := range services {
-		texts = append(texts, strings.Join(slices.Concat(s.Entrypoint, s.Command, s.ExtraHosts.AsList("=")), " "), "="+strings.Join(s.DNS, " ="))
-		for name, value := range s.Environment.ToMapping() {
-			if !noHost.MatchString(name) || strings.Contains(value, ":") {
-				texts = append(texts, "="+value)
-			}
-		}
-		for _, v := range s.Volumes {
-			inside, _ := filepath.Glob(filepath.Join(v.Source, "*.conf*")) // a folder with an odd name has none
-			for _, path := range append(inside, v.Source, filepath.Join(v.Source, ".env")) {
-				if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && v.Type == types.VolumeTypeBind && !ofKernel.MatchString(path) {
-					text, _ := input.ReadText(path, nil, input.MaxScenarioFile) // a large file holds no settings
-					texts = append(texts, string(text))
-				}
-			}
-		}
-	}
-	either := "(" + strings.ReplaceAll(regexp.QuoteMeta(strings.Join(names, " ")), " ", "|") + ")"
-	return regexp.MustCompile(`(?m)(=|//|@|-h |(?i:host)["':\s]*|(server|_pass|_proxy) )["']?` + either + `($|[\s:/,;"'?])|(^|[^\w./-])` + either + `:\d`).
-		MatchString(strings.Join(texts, "\n"))
-}

@@ -24,6 +24,7 @@ func TestOnlyWhatIsNeededStarts(t *testing.T) {
 		{`depends_on: [docs, spare]`, "", "", "docs web"},
 		{`depends_on: [docs], environment: {API: "http://api/v1"}`, "", "", "api db docs web"},
 		{`depends_on: [docs], environment: {DB_HOST: shop-db-1}`, "", "", "db docs web"},
+		{`depends_on: [docs], environment: {BACKEND: api}`, "", "", "api db docs web"},
 		{`depends_on: [db], command: "wait-for manual:80 -- serve /admin"`, "", "", "db docs web"},
 		{`depends_on: [db], volumes: ["./conf:/etc/nginx/conf.d"]`, "", "", "api db web"},
 		{`depends_on: [db], environment: {BROWSER: "ws://e2e"}`, "", "", "db web"}, // a test would refuse it

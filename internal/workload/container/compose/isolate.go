@@ -11,6 +11,7 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/fault"
 )
 
@@ -27,7 +28,7 @@ type Original struct {
 // allowed. The folders and volumes in empty get an empty volume instead. It returns the originals by the volume of their copy.
 func Isolate(p *types.Project, allowed, empty []string) (_ map[string]*Original, err error) {
 	for key, n := range p.Networks {
-		n.External = n.External && types.External(slices.Contains(allowed, allowNetworks))
+		n.External = n.External && types.External(slices.Contains(allowed, allow.Networks))
 		p.Networks[key] = n
 	}
 	byVolume, sources, unused := map[string]*Original{}, map[*types.ServiceVolumeConfig]string{}, slices.Clone(empty)
@@ -36,7 +37,7 @@ func Isolate(p *types.Project, allowed, empty []string) (_ map[string]*Original,
 		for i, v := range s.Volumes {
 			source := sourceOf(p, v)
 			info, missing := os.Stat(source) // the engine would make it
-			bind, shared := v.Type == types.VolumeTypeBind, slices.Contains(allowed, allowVolumes) && p.Volumes[v.Source].DriverOpts == nil
+			bind, shared := v.Type == types.VolumeTypeBind, slices.Contains(allowed, allow.Volumes) && p.Volumes[v.Source].DriverOpts == nil
 			same := func(e string) bool { return partOf(source, e) == "." }
 			if emptied := slices.ContainsFunc(empty, same); emptied && (isVolume(source) || missing != nil || info.IsDir()) {
 				s.Volumes[i], unused = volumeFor(p, source, v, ""), slices.DeleteFunc(unused, same)

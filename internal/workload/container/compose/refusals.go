@@ -12,14 +12,8 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/fault"
-)
-
-// The words of --allow.
-const (
-	allowVolumes    = "volumes"
-	allowNetworks   = "networks"
-	allowPrivileged = "privileged"
 )
 
 // Risk is a way in which a service reaches past the test's own project.
@@ -30,10 +24,8 @@ type Risk struct {
 
 // Check returns the risks that the user has allowed, and the differences. The error lists the others, and what a test can't reproduce.
 func Check(p *types.Project, allowed []string) (accepted []Risk, err error) {
-	for _, word := range allowed {
-		if !slices.Contains([]string{allowVolumes, allowNetworks, allowPrivileged}, word) {
-			return nil, fault.BadInput(fmt.Errorf("--allow: %q given; allowed for containers: volumes, networks, privileged", word))
-		}
+	if err := allow.InContainers.Validate(allowed); err != nil {
+		return nil, err
 	}
 	words, refused := slices.Clone(allowed), ""
 	for _, name := range p.ServiceNames() {
@@ -71,24 +63,24 @@ func risks(p *types.Project, s types.ServiceConfig, allowed []string) (all []Ris
 			all = append(all, Risk{word, "service " + s.Name + " " + fmt.Sprintf(format, args...)})
 		}
 	}
-	add(s.Privileged, allowPrivileged, "is privileged")
-	add(s.Ipc == "host", allowPrivileged, "shares memory with the host (ipc: host)")
+	add(s.Privileged, allow.Privileged, "is privileged")
+	add(s.Ipc == "host", allow.Privileged, "shares memory with the host (ipc: host)")
 	for _, c := range s.CapAdd {
-		add(!slices.Contains(strings.Fields(harmless), strings.TrimPrefix(strings.ToUpper(c), "CAP_")), allowPrivileged, "has the capability %s", c)
+		add(!slices.Contains(strings.Fields(harmless), strings.TrimPrefix(strings.ToUpper(c), "CAP_")), allow.Privileged, "has the capability %s", c)
 	}
-	add(s.NetworkMode == "host", allowNetworks, "uses the host's network")
+	add(s.NetworkMode == "host", allow.Networks, "uses the host's network")
 	for _, name := range slices.Sorted(maps.Keys(s.Networks)) {
-		add(bool(p.Networks[name].External) && slices.Contains(allowed, allowNetworks), allowNetworks, "joins the external network %s", p.Networks[name].Name)
+		add(bool(p.Networks[name].External) && slices.Contains(allowed, allow.Networks), allow.Networks, "joins the external network %s", p.Networks[name].Name)
 	}
-	shares := slices.Contains(allowed, allowVolumes)
+	shares := slices.Contains(allowed, allow.Volumes)
 	for _, v := range s.Volumes {
 		switch volume := p.Volumes[v.Source]; {
 		case v.Type == types.VolumeTypeBind && holdsSocket(v.Source):
-			add(true, allowPrivileged, "mounts %s, and can write to a socket even with :ro", v.Source)
+			add(true, allow.Privileged, "mounts %s, and can write to a socket even with :ro", v.Source)
 		case v.Type == types.VolumeTypeBind:
-			add(!v.ReadOnly && (shares || ofKernel.MatchString(v.Source)), allowVolumes, "can write to %s itself, and not to a copy", v.Source)
+			add(!v.ReadOnly && (shares || ofKernel.MatchString(v.Source)), allow.Volumes, "can write to %s itself, and not to a copy", v.Source)
 		default:
-			add(bool(volume.External) && shares, allowVolumes, "uses the external volume %s itself, and not a copy", volume.Name)
+			add(bool(volume.External) && shares, allow.Volumes, "uses the external volume %s itself, and not a copy", volume.Name)
 		}
 	}
 	return all
@@ -141,9 +133,9 @@ func unsupported(p *types.Project, s types.ServiceConfig, allowed []string) (key
 	add(s.Deploy != nil && s.Deploy.Resources.Reservations != nil && len(s.Deploy.Resources.Reservations.Devices) > 0, "devices")
 	for key, n := range s.Networks {
 		fixed := n != nil && n.Ipv4Address+n.Ipv6Address != ""
-		add(fixed && namesHost(p.Services, strings.Fields(n.Ipv4Address+" "+n.Ipv6Address)), "a fixed IP address that a setting names")
+		add(fixed && namesHost(p, strings.Fields(n.Ipv4Address+" "+n.Ipv6Address)), "a fixed IP address that a setting names")
 		lack(fixed, "its fixed IP address")
-		lack(bool(p.Networks[key].External) && !slices.Contains(allowed, allowNetworks), "the external network "+p.Networks[key].Name+" (--allow networks joins it)")
+		lack(bool(p.Networks[key].External) && !slices.Contains(allowed, allow.Networks), "the external network "+p.Networks[key].Name+" (--allow networks joins it)")
 	}
 	for _, v := range s.Volumes {
 		add(!slices.Contains([]string{types.VolumeTypeBind, types.VolumeTypeVolume, types.VolumeTypeTmpfs}, v.Type), "a mount of type "+v.Type)

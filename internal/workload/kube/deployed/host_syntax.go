@@ -84,7 +84,7 @@ var (
 	hostInCommand = regexp.MustCompile(`\b(?:(?:nc|ncat|netcat|telnet)(?: +-\w+(?: +\d+)?)*|replicaof|slaveof|` +
 		`sentinel monitor \S+)[ =]+["']?([\w$.-]+)["']? +["']?[\d$]|` +
 		`\b(?:mysql|mariadb|psql|pg_|(?:create|drop)db|mongo)[^;&|]* -h["']?([\w$.-]+)|` +
-		`^(?i:host(?:name)?) +["']?([\w$.-]+)["';]*$|(?:^|\s)-h([\w-]+\.[\w.-]+)|` +
+		`^(?i:host(?:name)?|server|reverse_proxy) +["']?([\w$.-]+)["';]*$|(?:^|\s)-h([\w-]+\.[\w.-]+)|` +
 		`(?:\b(?:until|while|if)|!|\(|^) *(?:nslookup|getent a?hosts) +(?:-\S+ +)*([\w$.-]+)`)
 	// cloudSQLInstance matches PROJECT:REGION:INSTANCE, by which the Cloud SQL proxy finds a database.
 	cloudSQLInstance = regexp.MustCompile(`\b[a-z][a-z0-9-]+:[a-z]+-[a-z]+\d+:[a-z][a-z0-9-]*`)
@@ -93,9 +93,9 @@ var (
 // quotedOr begins a group that matches a text in quotes, or else the pattern that follows.
 const quotedOr = `(?:"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|\{[^}"]*\}|`
 
-// hostsIn returns the hosts that the setting with this name and text names, in lower case and without those that stay
+// HostsIn returns the hosts that the setting with this name and text names, in lower case and without those that stay
 // inside the Pod. The text may be a whole file. If secret is true, fewer words are taken for hosts.
-func hostsIn(name, text string, secret bool) []string {
+func HostsIn(name, text string, secret bool) []string {
 	name = nameInWords(name)
 	if (passwordName.MatchString(name) && !strings.HasSuffix(name, "proxy pass")) || incomingName.MatchString(name) {
 		return nil

@@ -18,6 +18,8 @@ func TestHostsInSettings(t *testing.T) {
 		{"X", "db.production.svc", "db.production.svc"},
 		{"X", "prod-db.rds.example.com", "prod-db.rds.example.com"},
 		{"X", "db:5432", "db"},
+		{"nginx.conf", "upstream shop {\n  server api;\n}\nserver {", "api"},
+		{"Caddyfile", "reverse_proxy api", "api"},
 		{"X", "postgres://app:pw@db.shop:5432/ledger?sslmode=require", "db.shop"},
 		{"X", "postgres://app@db/ledger?application_name=a@b.example.com", "db"},
 		{"X", "postgres:///ledger?host=db.production", "db.production"},
@@ -93,7 +95,7 @@ func TestHostsInSettings(t *testing.T) {
 		{"WEBHOOK_URL", "abcdef", ""},
 	} {
 		for _, secret := range []bool{false, true} {
-			if got := strings.Join(hostsIn(c.name, c.text, secret), " "); got != c.want {
+			if got := strings.Join(HostsIn(c.name, c.text, secret), " "); got != c.want {
 				t.Errorf("%s=%s (secret: %t) names %q, want %q", c.name, c.text, secret, got, c.want)
 			}
 		}
@@ -102,10 +104,10 @@ func TestHostsInSettings(t *testing.T) {
 
 func TestADoubtfulWordIsNoHostInASecret(t *testing.T) {
 	for name, text := range map[string]string{"CART": "cart:7070", "CART_ADDRESS": "cart"} {
-		if got := hostsIn(name, text, false); !slices.Equal(got, []string{"cart"}) {
+		if got := HostsIn(name, text, false); !slices.Equal(got, []string{"cart"}) {
 			t.Errorf("the plain setting %s names %q", name, got)
 		}
-		if got := hostsIn(name, text, true); len(got) > 0 {
+		if got := HostsIn(name, text, true); len(got) > 0 {
 			t.Errorf("%s of a Secret names %q", name, got)
 		}
 	}
@@ -128,7 +130,7 @@ func TestNoPartOfAPasswordIsTakenForAHost(t *testing.T) {
 			`{"password": "PW", "host": "db.production"}`,
 		} {
 			text := strings.Replace(form, "PW", string(password), 1)
-			if got := hostsIn("DATABASE_URL", text, true); !slices.Equal(got, []string{"db.production"}) {
+			if got := HostsIn("DATABASE_URL", text, true); !slices.Equal(got, []string{"db.production"}) {
 				t.Errorf("%s names %q", text, got)
 			}
 		}
@@ -139,7 +141,7 @@ func FuzzHostsIn(f *testing.F) {
 	f.Add("URL", "postgres://a:b@db:5432/x?host=c")
 	f.Add("a.yaml", "hosts:\n- a\npassword: b\nx=a:b@tcp(c:1)/d")
 	f.Fuzz(func(t *testing.T, name, text string) {
-		for _, host := range hostsIn(name, text, true) {
+		for _, host := range HostsIn(name, text, true) {
 			if host == "" || strings.ContainsAny(host, "@/=$,% \n") {
 				t.Errorf("%q is no host", host)
 			}

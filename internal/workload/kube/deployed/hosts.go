@@ -151,7 +151,7 @@ func (p PodSettings) namedHosts() (all []namedHost) {
 	for _, c := range p.containers {
 		add := func(name string, s podSetting) {
 			text := c.expand(s.value, anyReference)
-			for _, host := range hostsIn(name, text.value, s.secret || text.secret) {
+			for _, host := range HostsIn(name, text.value, s.secret || text.secret) {
 				all = append(all, namedHost{host, s})
 			}
 		}
@@ -176,7 +176,7 @@ func (p PodSettings) namedHosts() (all []namedHost) {
 		}
 	}
 	addField := func(field string, values ...string) {
-		for _, host := range hostsIn("host", strings.Join(values, "\n"), false) {
+		for _, host := range HostsIn("host", strings.Join(values, "\n"), false) {
 			all = append(all, namedHost{host, podSetting{name: field}})
 		}
 	}

@@ -43,7 +43,7 @@ func (r *Reader) throwawayKeys() map[secretKey]bool {
 				return value == password || (len(password) >= leastPassword && strings.Contains(value, password))
 			}
 			belongs := read[secretKey{name, key}] || slices.ContainsFunc(passwords, holds) ||
-				slices.ContainsFunc(hostsIn(key, value, true), isThrowaway)
+				slices.ContainsFunc(HostsIn(key, value, true), isThrowaway)
 			keys[secretKey{name, key}] = isForTests || (belongs && isFilledIn(value))
 		}
 	}

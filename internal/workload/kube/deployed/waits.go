@@ -196,11 +196,11 @@ func (h Hosts) CallOfCopy(p PodSettings) (call CopyCall) {
 		program, _, _ := strings.Cut(path.Base(c.Image), ":")
 		for _, command := range clientCommand.FindAllString(program+" "+c.script(), -1) {
 			isAddress := func(word string) bool { return isCopy(upTo(strings.Trim(word, `"'`), ":/")) }
-			if slices.ContainsFunc(append(strings.Fields(command), hostsIn("", command, false)...), isAddress) {
+			if slices.ContainsFunc(append(strings.Fields(command), HostsIn("", command, false)...), isAddress) {
 				return ByClient
 			}
 		}
-		if slices.ContainsFunc(hostsIn("", c.script(), false), isCopy) {
+		if slices.ContainsFunc(HostsIn("", c.script(), false), isCopy) {
 			call = InCommand
 		}
 	}
