@@ -128,8 +128,8 @@ rules:
 - {apiGroups: [route.openshift.io], resources: [routes], verbs: [list]}
 # The paths in a gateway's log are followed through Traefik's rewrites; may be left out.
 - {apiGroups: [traefik.io], resources: [ingressroutes, middlewares], verbs: [list]}
-# The fence around a test with --with, which selects only Pods of that test; may be left out. RBAC can't limit this to
-# Plimsoll's own policies.
+# The fence around a changed copy that shares no host, which selects only Pods of that test; may be left out. RBAC can't
+# limit this to Plimsoll's own policies.
 - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [create, delete]}
 # For --clone-volumes; may be left out.
 - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get]}

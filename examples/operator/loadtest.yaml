@@ -26,4 +26,5 @@ spec:
   schedule: "0 4 * * *"
   timeZone: Europe/Berlin
   onNewImage: true
+  allow: [host=orders-db] # the hosts that the copy of a new image may use and migrate
   groups: [orders-db]

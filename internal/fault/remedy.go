@@ -47,6 +47,14 @@ func MessageWith(err error, word func(Remedy) string) string {
 	return text + rest
 }
 
+// Remedies returns the remedies of err, and of all that it wraps or joins.
+func Remedies(err error) (all []Remedy) {
+	for _, e := range remediesOf(err) {
+		all = append(all, e.remedy)
+	}
+	return all
+}
+
 // remediesOf are in the order in which their causes end.
 func remediesOf(err error) (all []remedied) {
 	switch e := err.(type) { //nolint:errorlint // this is the walk through the wrapped errors

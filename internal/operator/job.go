@@ -49,6 +49,7 @@ func (o *operator) createJob(ctx context.Context, run *api.LoadTestRun, test *ap
 	order := api.Order{Namespace: run.Namespace, Job: childName(run.Name, api.Hash(run.UID)), Run: ownerReference(run, "LoadTestRun"), Test: test.Spec,
 		TemplateHash: run.Spec.TemplateHash, Allowed: o.Allow, Image: o.Image, PodTemplate: o.PodTemplate}
 	order.Test.Gate.TokenSHA256 = ""
+	order.Unapproved = run.Spec.TemplateHash != "" || run.Spec.Trigger == byImage
 	if err := o.fitTime(ctx, &order); err != nil {
 		return err
 	}

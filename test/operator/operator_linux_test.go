@@ -65,9 +65,10 @@ func schema(w *world) {
 		"mode: envelope":            "Unsupported value",
 		"serviceAccountName: other": "unknown field",
 		"mode: tune, gate: {tokenSHA256: " + strings.Repeat("a", 64) + "}": "needs mode: check",
-		"timeZone: UTC":   "timeZone needs a schedule",
-		"allow: [system]": "Unsupported value",
-		"groups: ['a,b']": "should match",
+		"timeZone: UTC":     "timeZone needs a schedule",
+		"allow: [system]":   "should match",
+		"allow: ['host=*']": "should match",
+		"groups: ['a,b']":   "should match",
 		"pullRequest: {image: a, repository: 'https://git.example/a'}":        "needs mode: tune",
 		"mode: tune, pullRequest: {image: a, repository: 'ext::some helper'}": "should match",
 	} {
@@ -230,7 +231,12 @@ func images(w *world) {
 		time.Sleep(time.Until(time.Now().Truncate(time.Second).Add(time.Second)))
 		w.deploy("shop", c.image)
 		w.rollOut("shop")
-		w.end(w.awaitOpen(i+1), c.verdict)
+		run := w.awaitOpen(i + 1)
+		job := w.awaitRun(run, api.Running, "").Status.Job
+		if order := w.run("get", "job/"+job, "-o", "jsonpath={..args[2]}"); !strings.Contains(order, `"Unapproved":true`) {
+			w.Errorf("the copy of a new image does not count as changed: %s", order)
+		}
+		w.end(run, c.verdict)
 		w.run("wait", "loadtest/shop", "--for=jsonpath={.status.lastVerdict}="+string(c.verdict), "--timeout=5m")
 		w.await(func() string {
 			if _, text := w.call(operator.url+"/metrics", ""); !strings.Contains(text, `plimsoll_loadtest_passed{loadtest="shop",loadtest_namespace="shop",workload="deploy/shop"} `+c.passed) {

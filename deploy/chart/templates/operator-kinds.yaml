@@ -70,10 +70,15 @@ spec:
                 items: {type: string, maxLength: 63, pattern: '^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$'}
               history: {description: How many runs are kept. The last good check stays too., type: integer, minimum: 1, maximum: 100, default: 10}
               allow:
-                description: As --allow and --ignore-production of a run. The administrator has to allow each word too.
+                description: >-
+                  As --allow and --ignore-production of a run. A gate and a run for a new image need host=NAME for each
+                  host that the copy shares. The administrator has to allow each word but host=NAME and unfenced too.
                 type: array
-                maxItems: 5
-                items: {type: string, enum: [consumer, stateful, volumes, registry, scheduler, broker, ignore-production]}
+                maxItems: 100
+                items:
+                  type: string
+                  maxLength: 300
+                  pattern: '^(host=[-A-Za-z0-9_.:/]+|unfenced|shared|consumer|stateful|volumes|registry|scheduler|broker|ignore-production)$'
               gate:
                 description: Lets Argo Rollouts or Flagger start this test.
                 type: object

@@ -30,6 +30,8 @@ rules:
 - {apiGroups: [""], resources: [pods, secrets], verbs: [create, patch]}
 - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, list, create, update, delete]}
 - {apiGroups: [batch], resources: [jobs], verbs: [get, list, create, patch, delete]}
+# The fence around a revision that nobody has approved. RBAC can't limit this to Plimsoll's own policies.
+- {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [create, delete]}
 # Its Job owns them. OpenShift asks for these rights.
 - {apiGroups: [batch], resources: [jobs/finalizers], verbs: [update]}
 - {apiGroups: [coordination.k8s.io], resources: [leases/finalizers], verbs: [update]}

@@ -32,6 +32,8 @@ type Order struct {
 	Run            metav1.OwnerReference
 	Test           TestSpec
 	TemplateHash   string `json:",omitempty"`
+	// Unapproved is true if a gate or a new image has started the run, so that nobody has approved the revision yet.
+	Unapproved bool `json:",omitempty"`
 	// Baseline is the ConfigMap with the report to compare with.
 	Baseline string `json:",omitempty"`
 	// Allowed, Image and PodTemplate are the administrator's.

@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/operator/api"
 	"github.com/plimsoll/plimsoll/internal/session"
@@ -27,6 +28,9 @@ var errSuperseded = errors.New(api.Superseded)
 func (p *Pod) gateVerdict(ctx context.Context, r api.Result, found *session.Result, ended error, began time.Time) (api.Result, error) {
 	if r.Phase == api.NotMeasured && broken(found, ended) {
 		r.Phase, r.Message = api.Failed, "the new version has failed: "+r.Message
+	}
+	if r.Phase == api.NotMeasured && needsAcceptance(ended) {
+		r.Phase = api.Refused
 	}
 	now, err := p.workload(ctx)
 	switch {
@@ -49,6 +53,12 @@ func (p *Pod) gateVerdict(ctx context.Context, r api.Result, found *session.Resu
 		return nil
 	})
 	return r, err
+}
+
+// needsAcceptance reports whether the session has ended for something that spec.allow lacks, such as a fence that is
+// not proven. A gate may pass what was not measured, and would then pass every revision untested.
+func needsAcceptance(ended error) bool {
+	return slices.ContainsFunc(fault.Remedies(ended), func(r fault.Remedy) bool { return r.Flag == "--allow" })
 }
 
 // broken is true if the copy did not start, answered wrongly, or was about to fill its memory.

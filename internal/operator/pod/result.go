@@ -103,7 +103,7 @@ func verdict(r api.Result, found *session.Result, err error) api.Result {
 func inSpec(r fault.Remedy) string {
 	switch r.Flag {
 	case "--allow":
-		return "; to test it anyway, add to spec.allow: " + r.Value
+		return "; to test it anyway, add to spec.allow: " + strings.ReplaceAll(r.Value, ",", ", ")
 	case "--max-time":
 		return "; raise spec.maxMinutes"
 	case "--image", "--pod-template":

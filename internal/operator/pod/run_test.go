@@ -18,6 +18,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/operator/api"
 	"github.com/plimsoll/plimsoll/internal/operator/policy"
 	"github.com/plimsoll/plimsoll/internal/session/event"
@@ -34,6 +36,8 @@ type realRun struct {
 	// gate asked for the run. redeployed: the workload changes after the first trial.
 	gate, redeployed bool
 	live             []corev1.Pod
+	// ends is the error that ends the session as its trials begin. It may be nil.
+	ends error
 }
 
 func (c realRun) result(t *testing.T) api.Result {
@@ -61,6 +65,9 @@ func (c realRun) result(t *testing.T) api.Result {
 	p := Pod{LookupEnv: os.LookupEnv, Order: api.Order{Namespace: "shop", Job: "job", Allowed: append(c.allowed, policy.Local, policy.Files),
 		Test: api.TestSpec{Workload: "deploy/web", ConfigMap: "files", Mode: c.mode}}}
 	p.Log = func(e event.Event) error {
+		if _, began := e.(event.Began); began {
+			return c.ends
+		}
 		if e, ended := e.(event.TrialEnded); ended {
 			changed.Store(c.redeployed)
 			if e.Trial.OnBusyMachine() { // repeats would take a minute
@@ -172,5 +179,14 @@ func TestLimitOnRatesHoldsForCapacity(t *testing.T) {
 		if got, _ := strconv.ParseFloat(r.HitsPerSecond, 64); got > c.most || got < 0.85*c.most {
 			t.Errorf("%+v: %+v", c, r)
 		}
+	}
+}
+
+// A gate with notMeasured: pass would otherwise pass every revision.
+func TestGateRefusesARunThatLacksAWord(t *testing.T) {
+	lack := fault.WithRemedy(errors.New("the copy has connected to db"), allow.Remedy("anyway,", []string{"db", "mq"}))
+	r := realRun{file: simulated(), gate: true, ends: lack}.expect(t, api.Refused, "add to spec.allow: host=db, host=mq")
+	if strings.Contains(r.Message, "--allow") {
+		t.Errorf("the status names a flag: %s", r.Message)
 	}
 }

@@ -40,12 +40,12 @@ func (p *Pod) session(ctx context.Context, job metav1.Object, progress *progress
 			return nil, err
 		}
 	}
-	allow := slices.DeleteFunc(slices.Clone(p.Test.Allow), func(word string) bool { return word == policy.IgnoreProduction })
 	c := session.Config{
 		File: filepath.Join(dir, "files", policy.FileName), Reports: reportdir.Dir(filepath.Join(dir, "reports")), Version: p.Version, Yes: true,
 		LookupEnv:  func(name string) (string, bool) { return p.LookupEnv(api.ValuesPrefix + name) },
 		Uncompared: slices.Contains(p.Test.Allow, policy.IgnoreProduction),
-		Cluster: cluster.Config{Kubectl: p.kubectl().WithWrapConfigFn(ownedBy(job)), Allow: allow, Image: p.Image,
+		Cluster: cluster.Config{Kubectl: p.kubectl().WithWrapConfigFn(ownedBy(job)), Image: p.Image,
+			Allow: policy.RisksOf(p.Test), Unapproved: p.Unapproved,
 			OnlyCopy: true, NoExec: true, Load: load.Config{From: "job"}, NoGuard: true},
 	}
 	progress.result.Warnings = fileWarnings(c)

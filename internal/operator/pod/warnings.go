@@ -38,10 +38,11 @@ func warningsOf(report reports.Run) (all []string) {
 	return append(all, report.Warnings...)
 }
 
-// forStatus keeps the warnings small enough for an annotation of the Job.
+// forStatus words the warnings for a LoadTest, and keeps them small enough for an annotation of the Job.
 func forStatus(warnings []string) (kept []string) {
 	const most, size = 20, 1000
 	for _, text := range warnings {
+		text = strings.ReplaceAll(text, "add --allow ", "add to spec.allow: ")
 		if text = api.Clip(text, size); len(kept) < most && !slices.Contains(kept, text) {
 			kept = append(kept, text)
 		}

@@ -30,7 +30,7 @@ func rules() []rule {
 		{`ci`, "manifests flags paths", ""}, // no run reads them
 		{`check`, "fail_on_change accepted_growth", ""},
 		{`check`, "max_speedup", never}, // it would send more than the rate that the administrator allows
-		{`workload`, "kind object namespace name replicas port containers startup", ""},
+		{`workload`, "kind object namespace name replicas port containers startup hosts", ""},
 		{`workload`, "copy_patch", Patches},
 		{`workload`, "readiness stop_grace simulated", Local},
 		{`workload`, "image compose services with without empty header_from", never},

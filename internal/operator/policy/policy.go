@@ -15,6 +15,7 @@ import (
 	"go.yaml.in/yaml/v4"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/operator/api"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
@@ -39,9 +40,17 @@ const (
 // IgnoreProduction in spec.allow is the flag --ignore-production.
 const IgnoreProduction = "ignore-production"
 
-// Words are all of them, and those of a test's spec.allow.
+// Words returns all that the administrator can allow, including the words of a test's spec.allow.
 func Words() []string {
-	return []string{Local, Commands, Addresses, Files, Environment, Patches, PullRequests, HighRates, "consumer", "stateful", "volumes", "registry", "scheduler", "broker", IgnoreProduction}
+	return []string{
+		Local, Commands, Addresses, Files, Environment, Patches, PullRequests, HighRates, allow.Consumer, allow.Stateful,
+		allow.Volumes, allow.Registry, allow.Scheduler, allow.Broker, allow.Shared, IgnoreProduction,
+	}
+}
+
+// RisksOf returns the words of a test's spec.allow that are words of --allow.
+func RisksOf(test api.TestSpec) []string {
+	return slices.DeleteFunc(allow.FromStored(test.Allow), func(word string) bool { return word == IgnoreProduction })
 }
 
 // FileName is the key of the scenario file. It is fixed, so that no mistake quotes a ConfigMap that is for something else.
@@ -98,8 +107,11 @@ func (a Allowed) Check(namespace string, test api.TestSpec, files map[string][]b
 		t.URL = cmp.Or(t.URL, "http://replica") // the copy will tell its address
 		all = append(all, loadgen.Check(t))
 	}
-	for _, word := range test.Allow {
-		all = append(all, a.need("spec.allow", word))
+	for _, word := range allow.FromStored(test.Allow) {
+		// The owner of a workload knows its hosts, and gains no access by accepting them.
+		if !strings.HasPrefix(word, allow.Host) && word != allow.Unfenced {
+			all = append(all, a.need("spec.allow", word))
+		}
 	}
 	if test.PullRequest.Image != "" {
 		all = append(all, a.need("spec.pullRequest", PullRequests))
@@ -165,7 +177,7 @@ func (a Allowed) load(test api.TestSpec, file scenarios.File) (err error) {
 	if test.Mode == api.Check && least >= has {
 		err = errors.Join(err, fmt.Errorf("spec.maxMinutes: a check of this file needs more than %v, and has %v", least, has))
 	}
-	if strings.HasPrefix(test.Workload, "sts/") && !slices.Contains(test.Allow, "stateful") {
+	if strings.HasPrefix(test.Workload, "sts/") && !slices.Contains(test.Allow, allow.Stateful) {
 		err = errors.Join(err, errors.New("a copy of a StatefulSet may join the cluster of its live Pods; to test it anyway, add to spec.allow: stateful"))
 	}
 	return err

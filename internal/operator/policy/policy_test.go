@@ -174,3 +174,17 @@ func TestEveryKeyIsJudged(t *testing.T) {
 		t.Errorf("only %d keys were found in the schema", keys)
 	}
 }
+
+func TestOnlySharedNeedsTheAdministrator(t *testing.T) {
+	test := api.TestSpec{Allow: []string{"host=db", "host=secret/db", "unfenced", "migration"}}
+	if err := check(nil, strings.Replace(plain, "port:", "hosts: [mq], port:", 1), test); err != nil {
+		t.Error(err)
+	}
+	if got := strings.Join(RisksOf(test), " "); got != "host=db host=secret/db unfenced" {
+		t.Errorf("the run gets %q", got)
+	}
+	test.Allow = []string{"shared"}
+	if check(nil, plain, test) == nil || check(Allowed{"shared"}, plain, test) != nil {
+		t.Error("shared does not need just that word of the administrator")
+	}
+}
