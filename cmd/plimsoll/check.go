@@ -62,6 +62,12 @@ about to run out, or production needs more than the test.`,
 	f.BoolVar(&config.OtherMachine, "allow-other-machine", false, "compare even if the reports were measured on different kinds of machine")
 	f.DurationVar(&config.MaxTime, "max-time", 0, "time limit for all trials (default per workload: 14m, "+
 		"or more for long scenarios; for a Job, tuning.budget.time)")
+	pull := &config.PullRequest
+	f.StringVar(&pull.Target, "target-branch", "",
+		"in the job of a pull request: count only the workload.hosts that the scenario file has in this `commit`")
+	f.StringVar(&pull.Labels, "labels", "", "the `labels` of the pull request, with commas between them")
+	f.StringVar(&pull.HostsLabel, "hosts-label", "",
+		"if --labels has this `label`, the pull request's own workload.hosts count too")
 	registerMaxDuration(c.Flags(), &config.Config)
 	o.register(c, &config.Config, checkFormats())
 	a.takeFleets(c, &o, &config.Config, func(ctx context.Context, which fleet.Config, listen event.Listener) (*fleet.Result, error) {

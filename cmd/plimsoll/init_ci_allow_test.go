@@ -32,7 +32,7 @@ const databaseManifests = `{apiVersion: apps/v1, kind: StatefulSet, metadata: {n
 func TestThePipelineAcceptsOnlyWhatTheUserHasAccepted(t *testing.T) {
 	const fenced = "runs behind the fence"
 	for name, c := range map[string]struct {
-		typed, saved string
+		typed, saved, hosts string
 		// flags are those of the job, and note is a part of what init says.
 		flags, note string
 	}{
@@ -41,6 +41,7 @@ func TestThePipelineAcceptsOnlyWhatTheUserHasAccepted(t *testing.T) {
 		"kind":                      {typed: "--kind --with db.yaml -n a", flags: " --with db.yaml -n a", note: fenced},
 		"a typed host":              {typed: "--allow host=db", flags: " --allow host=db", note: "there: db."},
 		"a saved host":              {saved: "--allow=host=db", flags: " --allow host=db", note: "there: db."},
+		"the list of the file":      {hosts: "db, mq", note: "there: db, mq."},
 		"everything":                {typed: "--allow shared", flags: " --allow shared", note: "may reach any host"},
 		"an earlier version's word": {saved: "--allow=migration", note: fenced},
 	} {
@@ -50,7 +51,7 @@ func TestThePipelineAcceptsOnlyWhatTheUserHasAccepted(t *testing.T) {
 			saveFile(t, "api.yaml", strings.Replace(undeployedManifest, `"api:1"`, settings, 1))
 			saveFile(t, "db.yaml", databaseManifests)
 			saveFile(t, "api.plimsoll.yaml", `version: 1
-workload: {kind: kubernetes, object: deploy/api, port: 80, containers: [{name: app}]}
+workload: {kind: kubernetes, object: deploy/api, port: 80, containers: [{name: app}], hosts: [`+c.hosts+`]}
 traffic: {hits: [{name: main, method: GET, path: /}]}
 scenarios: [{name: soak, kind: soak, rate: 60/s, for: 1m}]
 slos: [p90 < 4s]

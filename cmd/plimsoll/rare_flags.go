@@ -11,7 +11,7 @@ func rareFlags() map[string][]string {
 	trials := append([]string{"agents", "guard", "kubelet-insecure-tls", "listen", "restore-timeout"}, history...)
 	return map[string][]string{
 		"plimsoll": {"no-color"},
-		"check":    trials,
+		"check":    append([]string{"hosts-label", "labels", "target-branch"}, trials...),
 		"tune":     append([]string{"coexistence-hold", "coexistence-ramp", "start", "vpa-round"}, trials...),
 		"capacity": trials,
 		"envelope": append([]string{"rate"}, trials...),

@@ -24,7 +24,7 @@ if [ -n "$BEFORE" ]; then
   usable() { .plimsoll/plimsoll validate ".plimsoll/before/$traffic" >/dev/null 2>&1; }
   # It may need files that the commit before the change does not have.
   usable || { cp "$traffic" ".plimsoll/before/$traffic" && usable; } || set --
-  check "$@" -o comment=plimsoll-report/comment.md || code=$?
+  check "$@" --target-branch "$BEFORE" -o comment=plimsoll-report/comment.md || code=$?
 else
   # The default branch: measure a new baseline.
   check -o json=.plimsoll/baseline.json || code=$?

@@ -151,6 +151,7 @@ func (r Release) scripts(install Install) (_ map[string]string, image string) {
 		"CHANGES":   traffic + inputs + " # the test reads these too\n" + part("changes.sh"),
 		"BUILDS":    part("submodules.sh", "build.sh"),
 		"TEST":      traffic + r.testScript(),
+		"LABELS":    part("labels.sh"),
 		"VERDICT":   part("verdict.sh"),
 		"COMMENT":   part("comment.sh"),
 	}

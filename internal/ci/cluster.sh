@@ -1,4 +1,6 @@
 set -- "$@" --yes --file "${traffic:?}"
+# Only the hosts that the target branch accepts count, unless a maintainer has added the label.
+set -- "$@" --target-branch "$BEFORE" --labels "$LABELS" --hosts-label "${hosts_label:?}"
 if [ -n "$IMAGE" ]; then set -- "$@" --set-image "$CONTAINER=$IMAGE"; fi
 if [ -n "$PLIMSOLL_IMAGE" ]; then set -- "$@" --image "$PLIMSOLL_IMAGE"; fi
 if [ -f .plimsoll/before ]; then set -- "$@" --before "$(cat .plimsoll/before)"; fi

@@ -42,7 +42,8 @@
 name: limits@SUFFIX@
 on:
   pull_request:
-    # After any label, the job reports the commit's result again. A skipped job would count as passed.
+    # The label for hosts starts a new test. After any other, the job reports the commit's result again, because a
+    # skipped job would count as passed.
     types: [opened, synchronize, reopened, labeled, unlabeled]
   merge_group:
 <%- if .Cached %>
@@ -59,6 +60,7 @@ env:
   IMAGE: @APPLICATION_IMAGE@ # the image of the pull request; if empty, the one in the manifests is tested
   CONTAINER: @CONTAINER@ # the container that gets $IMAGE
   PLIMSOLL_IMAGE: @OWN_IMAGE@ # Plimsoll's own image, which sends the load; if empty, Plimsoll chooses one
+  BEFORE: ${{ github.event.merge_group.base_sha || 'HEAD^1' }} # the target branch
   HEAD_COMMIT: ${{ github.event.pull_request.head.sha || github.sha }}
   LABELS: ${{ join(github.event.pull_request.labels.*.name, ',') }}
   @VARIABLES@
@@ -104,13 +106,13 @@ jobs:
       - name: Decide whether to test
         id: changes
         env:
-          BEFORE: ${{ github.event.merge_group.base_sha || 'HEAD^1' }}
           BY_LABEL: ${{ endsWith(github.event.action, 'labeled') && github.run_attempt == 1 }}
         run: |
           @CHANGES@
-          if [ "$BY_LABEL" = true ] && [ -f ".plimsoll-cache/result/$HEAD_COMMIT/exit-code" ]; then
+          @LABELS@
+          if [ "$BY_LABEL" = true ] && [ -f "$result/exit-code" ]; then
             echo "Only the labels have changed, so the result of this commit holds."
-            cp -R ".plimsoll-cache/result/$HEAD_COMMIT/." plimsoll-report
+            cp -R "$result/." plimsoll-report
             test=false
           fi
           echo "test=$test" >>"$GITHUB_OUTPUT"
@@ -134,7 +136,6 @@ jobs:
 <%- end %>
       - name: Build<% .Tests.If %>
         env:
-          BEFORE: ${{ github.event.merge_group.base_sha || 'HEAD^1' }}
           SUBMODULE_TOKEN: ${{ secrets.SUBMODULE_TOKEN }}
 <%- if .Pushes %>
           REGISTRY_USER: ${{ secrets.REGISTRY_USER }}
@@ -161,9 +162,11 @@ jobs:
             printf '%s\n' "${KUBECONFIG_TEXT:?add the secret KUBECONFIG to this repository}" >"$KUBECONFIG"
           fi
 <%- end %>
+          @LABELS@
           @TEST@
       - name: Give the verdict
         run: |
+          @LABELS@
           @VERDICT@
           conclude
       - uses: actions/cache/save@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
@@ -187,9 +190,7 @@ jobs:
     runs-on: ubuntu-24.04
     steps:
 <%- template "checkout" %>
-      - env:
-          BEFORE: HEAD^1
-        run: |
+      - run: |
           @CHANGES@
           if [ "$test" = true ]; then
             echo "A fork gets no access to the cluster. Review its code, and push it to a branch of this repository."

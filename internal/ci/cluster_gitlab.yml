@@ -62,9 +62,10 @@ limits@SUFFIX@:
     - |
       HEAD_COMMIT=${CI_MERGE_REQUEST_SOURCE_BRANCH_SHA:-$CI_COMMIT_SHA}
       LABELS=${CI_MERGE_REQUEST_LABELS:-}
+      @LABELS@
       @VERDICT@
       if [ "$test" = false ]; then conclude; fi
-      if has_label && grep -qsx 1 "$result/exit-code"; then
+      if has_label "$label" && grep -qsx 1 "$result/exit-code"; then
         cp -R "$result/." plimsoll-report
         conclude
       fi

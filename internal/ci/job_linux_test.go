@@ -296,7 +296,7 @@ func TestACancelledJobSignalsPlimsoll(t *testing.T) {
 		}
 	}
 	step.Dir = r.Checkout
-	step.Env = []string{"PATH=" + os.Getenv("PATH"), "KUBECONFIG_TEXT=x"}
+	step.Env = []string{"PATH=" + os.Getenv("PATH"), "KUBECONFIG_TEXT=x", "HEAD_COMMIT=abc"}
 	if err := step.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -313,4 +313,37 @@ func TestACancelledJobSignalsPlimsoll(t *testing.T) {
 	if err := step.Wait(); err == nil || !exists("stopped") {
 		t.Errorf("the step ended with %v, and Plimsoll got the signal: %v", err, exists("stopped"))
 	}
+}
+
+var hostsLabelFlag = regexp.MustCompile(`--hosts-label (hosts-web[a-z-]*-[0-9a-f]{12}) `)
+
+func TestTheLabelForHostsStartsANewTest(t *testing.T) {
+	onEachJob(t, func(t *testing.T, host string, release ci.Release) {
+		r := newPullRequest(t, 1)
+		r.Cache = t.TempDir()
+		push(t, &r, "put a.go")
+		forHosts := hostsLabelFlag.FindStringSubmatch(runJob(t, r, host, release, 1, "--target-branch "+r.Before))[1]
+		forFindings := labelInComment.FindStringSubmatch(commentOf(t, r))[1]
+		r.ByLabel = true
+		for _, c := range []struct {
+			labels []string
+			code   int
+			tests  bool
+		}{
+			{[]string{forHosts}, 1, true}, // this label accepts no findings
+			{[]string{forHosts, forFindings}, 0, false},
+			{[]string{forFindings}, 0, true}, // the result with the accepted hosts holds no longer
+		} {
+			inFolder(t, r.Checkout, "git clean -qfdx")
+			r.Labels = c.labels
+			printed := runJob(t, r, host, release, c.code)
+			if strings.Contains(printed, "--labels "+strings.Join(c.labels, ",")+" --hosts-label") != c.tests {
+				t.Errorf("with the labels %q, want a test: %v\n%s", c.labels, c.tests, printed)
+			}
+		}
+		push(t, &r, "put a.go")
+		if printed := runJob(t, r, host, release, 1, "--hosts-label"); strings.Contains(printed, forHosts) {
+			t.Errorf("the next commit has the same label:\n%s", printed)
+		}
+	})
 }

@@ -30,7 +30,7 @@ func suffixFor(file string) string {
 }
 
 // labelFor returns the beginning of the label that accepts the findings of a job. Twelve characters of the commit
-// follow, and GitHub allows 50 in all.
+// follow, and GitHub allows 50 in all. The label that accepts hosts has the word "hosts" in place of "accept".
 func labelFor(suffix string) string {
 	const longest = 50 - len("accept--") - 12
 	name := strings.TrimLeft(suffix[max(len(suffix)-longest, 0):], "-")

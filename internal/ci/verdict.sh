@@ -1,15 +1,11 @@
-# Both names have the commit in them. So they hold for no later push, and no committed file can have such a name.
-label=@LABEL@$(printf %.12s "${HEAD_COMMIT:?}")
-result=.plimsoll-cache/result/$HEAD_COMMIT
-has_label() { case ",$LABELS," in *",$label,"*) ;; *) return 1 ;; esac }
 # This ends the job. Only the exit code 1 stands for findings, so no label covers a failed clean-up or measurement.
 conclude() {
   code=$(cat plimsoll-report/exit-code)
   line=
   rm -rf .plimsoll-cache/result
   mkdir -p .plimsoll-cache/result
-  cp -R plimsoll-report "$result"
-  if [ "$code" = 1 ] && has_label; then
+  cp -R plimsoll-report "${result:?}"
+  if [ "$code" = 1 ] && has_label "${label:?}"; then
     code=0
     line="**These findings were accepted** for this commit, with the label \`$label\`."
   elif [ "$code" = 1 ]; then

@@ -76,7 +76,7 @@ func Check(ctx context.Context, c CheckConfig, ask Ask, listen event.Listener) (
 	if err == nil && result != nil && c.Diff != "" && result.Report.Check.NeedsHigherValues(result.Report.Trials) {
 		err = s.Secrets.Error(c.findHigherValues(ctx, s, tested, result))
 	}
-	return result, withLoginLack(err, tested.File.Traffic)
+	return result, withLoginLack(s.ForPullRequest(err, tested.Path), tested.File.Traffic)
 }
 
 // check is the command check.

@@ -15,7 +15,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
-	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/release"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
 )
@@ -142,20 +141,18 @@ func (p *planner) describe() (err error) {
 
 // sharingNote returns the note that says which hosts the job may share.
 func (p *planner) sharingNote() string {
-	if slices.Contains(p.Cluster.Allow, allow.Shared) {
+	accepted := allow.NewList(p.scenario.Workload.Hosts, p.Cluster.Allow)
+	switch {
+	case accepted.All:
 		return "WARNING: with --allow shared, each pull request may reach any host, and migrate any database there."
+	case !accepted.IsEmpty():
+		return "Each pull request may use these hosts, and migrate a database there: " +
+			strings.Join(accepted.Hosts, ", ") + ". The job reads workload.hosts from the target branch."
+	case slices.Contains(p.Cluster.Allow, allow.Unfenced):
+		return "The job accepts no host. With --allow unfenced, it also runs if the fence is not proven."
 	}
-	var hosts []string
-	for _, word := range p.Cluster.Allow {
-		if host, isHost := strings.CutPrefix(word, "host="); isHost {
-			hosts = lists.AppendNew(hosts, host)
-		}
-	}
-	if len(hosts) == 0 {
-		return "The job accepts no host, so each pull request runs behind the fence. If the service needs a " +
-			"database, bring one with --with, or accept its host in workload.hosts of " + p.job.File + "."
-	}
-	return "Each pull request may use these hosts, and migrate a database there: " + strings.Join(hosts, ", ") + "."
+	return "The job accepts no host, so each pull request runs behind the fence. If the service needs a " +
+		"database, bring one with --with, or accept its host in workload.hosts of " + p.job.File + "."
 }
 
 // addNotes says what the job may do, and what it lacks.

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/lists"
@@ -148,8 +149,7 @@ func (p *planner) takeSavedArguments() error {
 		next.Images = saved["set-image"]
 	}
 	if len(p.Cluster.Allow) == 0 {
-		// Earlier versions have saved the word "migration", which accepts nothing.
-		p.Cluster.Allow = slices.DeleteFunc(saved["allow"], func(word string) bool { return word == "migration" })
+		p.Cluster.Allow = allow.FromStored(saved["allow"])
 	}
 	return nil
 }

@@ -45,6 +45,8 @@ type Config struct {
 	Headers []HeaderSource
 	// Typed has what the user has typed. A new scenario file keeps the flags that a job in CI has to repeat.
 	Typed CommandLine
+	// PullRequest is the change that a job in CI tests.
+	PullRequest PullRequest
 	// CloneVolumes gives the copy a clone of each PVC.
 	CloneVolumes bool
 	// MaxDuration replaces job.max_duration of the file.

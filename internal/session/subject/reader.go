@@ -80,6 +80,9 @@ func (r *Reader) Read(ctx context.Context) (Subject, error) {
 	if err != nil {
 		return Subject{}, err
 	}
+	if s.File.Workload.Hosts, err = r.PullRequest.acceptedHosts(s); err != nil {
+		return Subject{}, err
+	}
 	if r.Next != nil && !s.InCluster() {
 		return Subject{}, fault.BadInput(errOneWorkload)
 	}
