@@ -73,9 +73,12 @@ func newPickySite(t *testing.T, f features.Feature, place features.Place) (_ sit
 		t.Skip("Pods reach a Redis on this machine only in a cluster of ours")
 	case f.IsWorker():
 		given.Broker = features.StartRedis(t, c.Machine)
-		given.Workload = fmt.Sprintf(testQueue, given.Broker)
+		given.Workload = fmt.Sprintf(testQueue, given.Broker) + "hosts: [" + c.Machine + "], "
 	case !f.IsJob():
 		given.Workload = "port: 8080, "
+	}
+	if f.IsJob() || f.Name == "patch" { // these copies differ from the running Pods
+		given.Workload += "hosts: [unused], " // as skipFence
 	}
 	// The role edit knows no Rollouts, and may not remove the revisions that --live adds to the other kinds.
 	if f.Kind == "Rollout" && place == features.Copy || f.Kind != "" && place == features.Live {

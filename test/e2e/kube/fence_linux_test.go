@@ -35,12 +35,12 @@ func TestFenceKeepsTheCopyIn(t *testing.T) {
 	if load := r.Trials[0].Observation.Load; load == nil || load.Hits == 0 || load.Outcomes["ok"] > 0 {
 		t.Errorf("no request may reach the cache, and the load was %+v:\n%s", load, printed)
 	}
-	namesBoth := regexp.MustCompile(`tried to connect to Service cache at [\d.]+:80, .* add --allow shared`)
+	namesBoth := regexp.MustCompile(`tried to connect to cache .*[\d.]+:80.* add --allow host=cache$`)
 	if !slices.ContainsFunc(r.Warnings, namesBoth.MatchString) {
 		t.Errorf("no warning names the address and the flag:\n%s", printed)
 	}
 	kube.Await(t, "the namespace as it was", func(context.Context) bool { return s.everything(t) == before })
 
 	s.Apply(t, s.ns, allEgress)
-	s.wantEnd(t, check, 2, "still shares cache", "NetworkPolicy all-egress lets Pods of the test out")
+	s.wantEnd(t, check, 2, "add --allow host=cache", "NetworkPolicy all-egress lets Pods of the test out")
 }

@@ -71,23 +71,36 @@ type hiddenWay struct {
 	compares bool
 }
 
+// withoutFence returns the word of --allow with which the release starts if it has no fence.
+func (w hiddenWay) withoutFence() string {
+	if w.compares { // only the deployed version names the live database
+		return "unfenced"
+	}
+	return "host=ledger"
+}
+
 // shell returns a container whose first instruction is the script. keys are more keys of the container.
 func shell(script, keys string) string {
 	return fmt.Sprintf(`{name: hidden, image: %s, command: [/bin/sh, -c, %q], %s}`,
 		kube.PostgresImage, "export PGCONNECT_TIMEOUT=2 PGUSER=postgres; "+script+" -c 'select 1'; true", keys)
 }
 
+// loadVictimWith loads an image that starts the victim with these arguments, which no setting of a Pod then shows.
+func (s site) loadVictimWith(t *testing.T, image string, args ...string) {
+	t.Helper()
+	files := filepath.Join(t.TempDir(), "files.tar")
+	pack := exec.Command("tar", "-C", filepath.Dir(built.Program(t, "test/kube/victim")), "-cf", files, "victim")
+	if out, err := pack.CombinedOutput(); err != nil {
+		t.Fatalf("tar: %v\n%s", err, out)
+	}
+	s.LoadFiles(t, image, files, "1000:1000", append([]string{"/victim"}, args...)...)
+}
+
 // hiddenWays returns the releases, and loads the image of the first.
 func (s ledgerSite) hiddenWays(t *testing.T) []hiddenWay {
 	t.Helper()
 	const builtIn = "localhost/built-in:test"
-	victim := built.Program(t, "test/kube/victim")
-	files := filepath.Join(t.TempDir(), "files.tar")
-	pack := exec.Command("tar", "-C", filepath.Dir(victim), "-cf", files, "victim")
-	if out, err := pack.CombinedOutput(); err != nil {
-		t.Fatalf("tar: %v\n%s", err, out)
-	}
-	s.LoadFiles(t, builtIn, files, "1000:1000", "/victim", "-calls", "http://"+s.address+":5432")
+	s.loadVictimWith(t, builtIn, "-calls", "http://"+s.address+":5432")
 	number := binary.BigEndian.Uint32(netip.MustParseAddr(s.address).AsSlice())
 	const mount = "volumeMounts: [{name: settings, mountPath: /settings}]"
 	return []hiddenWay{
@@ -153,10 +166,13 @@ func TestThrowawayFenceStopsHiddenHosts(t *testing.T) {
 			stop := s.visitService(t, "web", "/orders")
 			for _, way := range s.hiddenWays(t) {
 				at, check := s.release(t, way)
-				if !isFenced {
-					check += " --allow migration"
-				}
 				before := s.strangers(t)
+				if !isFenced {
+					if at.wantEnd(t, check, 2, "add --allow "); s.strangers(t) > before {
+						t.Errorf("%s: a refused test has reached the live database", way.name)
+					}
+					check += " --allow " + way.withoutFence()
+				}
 				code, printed := at.wantTexts(t, check)
 				reached := s.strangers(t) - before
 				says := strings.Contains(printed, "no dependency")
@@ -235,7 +251,7 @@ func TestThrowawayFenceAddsLittleTime(t *testing.T) {
 	gitea, s := deployGitea(t)
 	s.startEnforcer(t, toAnyPort)
 	began := time.Now()
-	without, _ := s.timeOneTrial(t, gitea, "--allow", "shared")
+	without, _ := s.timeOneTrial(t, gitea, "--allow", skipFence)
 	between := time.Now()
 	with, printed := s.timeOneTrial(t, gitea)
 	t.Logf("without the fence, a check takes %.0f s, or %.0f s with only its first trial; with it %.0f s or %.0f s",
@@ -275,8 +291,8 @@ func TestThrowawayFenceExplainsACopyThatDoesNotStart(t *testing.T) {
 		code, printed := at.wantTexts(t, check)
 		t.Logf("it %s: exit code %d\n%s", name, code, printed)
 		words := strings.Join(strings.Fields(printed), " ")
-		if !strings.Contains(words, "Service ledger at "+s.address+":5432") ||
-			!strings.Contains(words, "add --allow shared") {
+		if !strings.Contains(words, s.address+":5432") ||
+			!strings.Contains(words, "add --allow host=ledger") {
 			t.Errorf("it %s, and the result does not name the address and the flag", name)
 		}
 	}

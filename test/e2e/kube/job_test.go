@@ -42,7 +42,8 @@ tuning: {limits: [memory], budget: {trials: 7}}`, object, s.ns)
 		os.WriteFile(filepath.Join(s.dir, "git", "job.yaml"), []byte(manifest), 0o644)); err != nil {
 		t.Fatal(err)
 	}
-	return s, []string{"tune", object, "-n", s.ns, "--metrics", "sidecar", "--image", jobSidecar, "--yes", "--allow", "repeat"}
+	return s, []string{"tune", object, "-n", s.ns, "--metrics", "sidecar", "--image", jobSidecar, "--yes",
+		"--allow", "unfenced", "--allow", "repeat"}
 }
 
 const (

@@ -22,7 +22,7 @@ func TestManifestsAreTunedAndWrittenBack(t *testing.T) {
 	s.writeAll(t, map[string]string{"k8s/web.yaml": cachingService + withService, "k8s/cache.yaml": cacheOf(64)})
 	s.script(t, "git init -q && git add k8s && git -c user.name=a -c user.email=a@example.com commit -qm first")
 
-	code, printed := s.run(t, "tune", "k8s/", "-f", "scenarios.yaml", "-n", s.ns, "--yes", "--allow", "migration",
+	code, printed := s.run(t, "tune", "k8s/", "-f", "scenarios.yaml", "-n", s.ns, "--yes", "--allow", skipFence,
 		"--metrics", "sidecar", "--load-from", "job", "--image", kube.PlimsollImage)
 	r := s.report(t, printed)
 	if !r.Result.Verified && len(r.Trials) > 0 && tooBusy(r) {

@@ -21,7 +21,7 @@ func TestVersionBeforeRunsAfterwardsUnderAQuota(t *testing.T) {
 			s.Kubectl(t, "-n", s.ns, "create", "quota", "team", "--hard=pods="+pods)
 
 			code, printed := s.run(t, "check", "k8s", "-f", "scenarios.yaml", "-n", s.ns, "--yes",
-				"--allow", "migration", "--image", kube.PlimsollImage, "--load-from", "job")
+				"--allow", skipFence, "--image", kube.PlimsollImage, "--load-from", "job")
 			const want = "and then the deployed version got the same"
 			if code != 0 || !strings.Contains(strings.Join(strings.Fields(printed), " "), want) {
 				t.Errorf("exit code %d, want 0 and %q:\n%s", code, want, printed)

@@ -68,7 +68,8 @@ func TestLongTuneEndsAsPullRequest(t *testing.T) {
 	t.Cleanup(func() { m.shell(t, uninstall) })
 	m.shell(t, regexp.MustCompile("helm install [^`\n]*").FindString(section(t, "operator.md", "Install"))+" --set 'operator.allow={pull-requests}' --take-ownership --wait")
 	m.kubectl(t, "create", "secret", "generic", "plimsoll-git", "--from-literal=GITHUB_API_URL="+address, "--from-literal=GITHUB_TOKEN="+host.Env["GITHUB_TOKEN"])
-	m.Apply(t, m.namespace, tuneThatProposes+strings.NewReplacer("spec:\n", "spec:\n  workload: deploy/web\n  configMap: web-scenarios\n  onNewImage: true\n",
+	m.Apply(t, m.namespace, tuneThatProposes+strings.NewReplacer("spec:\n", "spec:\n  workload: deploy/web\n  configMap: web-scenarios\n  onNewImage: true\n"+
+		"  allow: [unfenced]\n",
 		"registry.example.com/tools/git-helm:1", gitImage, "https://github.com", address).Replace(yamlOf(t, "operator.md", "A tune as a pull request")))
 	m.kubectl(t, "wait", "loadtest/web", "--for=jsonpath={.status.lastVerdict}", "--timeout=20m")
 	t.Log(m.kubectl(t, "describe", "loadtestruns"))

@@ -59,7 +59,8 @@ func TestCopyHasItsOwnDatabase(t *testing.T) {
 		return len(regexp.MustCompile(`connection received: host=\d`).FindAllString(s.Kubectl(t, "-n", s.ns, "logs", "db"), -1))
 	}
 	before := s.snapshot(t)
-	code, printed := s.run(t, "tune", "deploy/web", "-f", "scenarios.yaml", "--yes", "--max-trials", "1")
+	code, printed := s.run(t, "tune", "deploy/web", "-f", "scenarios.yaml", "--yes", "--max-trials", "1",
+		"--allow", "unfenced")
 	r := s.shortSearch(t, 1, code, printed)
 	if load := r.Trials[0].Observation.Load; load == nil || load.Throughput == 0 || load.Outcomes["ok"] != load.Hits {
 		t.Errorf("the writes did not all succeed: %+v", load)

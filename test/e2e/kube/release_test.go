@@ -86,16 +86,17 @@ func TestManifestsAreTestedWithoutADeploy(t *testing.T) {
 			t.Fatalf("exit code %d, want %d and %q:\n%s", got, code, text, printed)
 		}
 	}
-	wantEnd(2, "lacks:\n  Secret database\n", "--allow", "migration")
-	s.Apply(t, s.ns, databaseSecret)
+	wantEnd(2, "lacks:\n  Secret database\n", "--allow", "host=db")
+	s.Apply(t, s.ns, strings.Replace(databaseSecret, "PASSWORD:", "DB_HOST: db, PASSWORD:", 1))
 	before := s.objectsIn(t)
-	wantEnd(2, "may migrate the database as it starts (init containers: migrate)")
+	wantEnd(2, "add --allow host=db\n")
+	wantEnd(2, "--allow migration is gone", "--allow", "migration")
 	if created := s.created(t); created != "" {
 		t.Errorf("the refused runs have created:\n%s", created)
 	}
 
 	// Only the ConfigMap of the manifests makes the service too large for its limit.
-	wantEnd(1, "This version does not fit its requests and limits", "--allow", "migration")
+	wantEnd(1, "This version does not fit its requests and limits", "--allow", "host=db")
 	kube.Await(t, "the namespace as it was", func(context.Context) bool { return s.objectsIn(t) == before })
 }
 
@@ -117,7 +118,7 @@ func TestPipelineStopsAReleaseUntilItHasItsValues(t *testing.T) {
 			}
 			untagged, _, _ := strings.Cut(kube.VictimImage, ":")
 			pipeline := s.inFolder(t, runner.Program, "init", "--ci", host, "k8s", "--set-image", "app="+untagged,
-				"--image", kube.PlimsollImage, "--kubeconfig", runner.Kubeconfig)
+				"--image", kube.PlimsollImage, "--kubeconfig", runner.Kubeconfig, "--allow", "unfenced")
 			wantJob := func(code int, inComment ...string) {
 				t.Helper()
 				job := runner.Command(t, []byte(pipeline))

@@ -67,11 +67,16 @@ func TestSecretsOfAPodStayOutOfAllThatARunWrites(t *testing.T) {
 			strings.NewReplacer("RESTART", "Never", "FLAGS", "-last-mib=1,").Replace(secretPod),
 	} {
 		t.Run(object, func(t *testing.T) {
-			sources, stored := expect.Planted(uint64(cmp.Or(*seed, 1))+1, secretSources)
+			sources := secretSources
+			if object == "job/web" { // it has never run, so its plan names each host that it shares
+				sources = strings.NewReplacer("SECRET:9092", "mq:9092", "redis://SECRET", "redis://:SECRET@db").Replace(sources)
+			}
+			sources, stored := expect.Planted(uint64(cmp.Or(*seed, 1))+1, sources)
 			manifest, secrets := expect.Planted(uint64(cmp.Or(*seed, 1)), manifest)
 			s := newUnreadySite(t, object, sources+manifest).asEditor(t)
 			s.loadPlimsoll(t)
 			flags := []string{"tune", object, "-n", s.ns, "--yes", "--max-trials", "1", "--max-time", "1m", "--image", kube.PlimsollImage, "--metrics", "sidecar", "--allow", "repeat"}
+			flags = append(flags, "--allow", "host=db,host=mq")
 			printed := ""
 			if object == "deploy/web" {
 				s.awaitReady(t)

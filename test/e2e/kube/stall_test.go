@@ -37,7 +37,7 @@ tuning: {qos: keep, limits: [memory], pile_up: {stall: 4s}}
 
 func TestANewServiceGetsALimitThatSurvivesAStall(t *testing.T) {
 	tier.Integration(t)
-	newEmptySite(t).survivesAStall(t, " --allow shared") // the proof of a fence would only take time
+	newEmptySite(t).survivesAStall(t, " --allow "+skipFence)
 }
 
 // survivesAStall fails unless a search with these flags confirms a limit by a stall. It returns what was printed.
@@ -75,7 +75,8 @@ func TestNoStallIfAConnectionBypassesTheRelay(t *testing.T) {
 	web := strings.Replace(callsDatabase, `-calls, "http://db"`, `-calls, "http://cache,http://$(DB_SERVICE_HOST)"`, 1)
 	web = strings.Replace(web, `-needs, "http://db", `, "", 1)
 	s.writeAll(t, map[string]string{"k8s/web.yaml": web, "scenarios.yaml": shortSearchOfMemory})
-	_, printed := s.wantTexts(t, "tune k8s -f scenarios.yaml --metrics sidecar --allow migration", "without the relay")
+	const tune = "tune k8s -f scenarios.yaml --metrics sidecar --allow host=cache,host=db"
+	_, printed := s.wantTexts(t, tune, "without the relay")
 	for _, one := range s.report(t, printed).Trials {
 		if run := one.Observation.Stall; run != nil && run.From > 0 {
 			t.Errorf("a stall has begun: %+v\n%s", run, printed)

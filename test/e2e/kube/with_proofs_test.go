@@ -73,7 +73,7 @@ func TestThrowawayInAnEmptyNamespace(t *testing.T) {
 	for _, n := range needyServices {
 		t.Run(n.name, func(t *testing.T) {
 			s := n.prepare(t)
-			code, printed := s.run(t, n.arguments(s, "tune")...)
+			code, printed := s.run(t, n.arguments(s, "tune", "--allow", "unfenced")...)
 			t.Log(printed)
 			r := s.report(t, printed)
 			if code != 0 || !r.Result.Verified || !strings.Contains(printed, "The test used a throwaway") {
@@ -160,7 +160,8 @@ func TestThrowawayTakesTheMigration(t *testing.T) {
 	stop := s.visitGitea(t)
 	var releases sync.WaitGroup
 	for range 2 {
-		cmd, printed := s.inNewFolder(t).command(t, gitea.arguments(s, "check", "--set", dropColumn)...)
+		check := gitea.arguments(s, "check", "--set", dropColumn, "--allow", "unfenced")
+		cmd, printed := s.inNewFolder(t).command(t, check...)
 		releases.Go(func() {
 			err := cmd.Run()
 			t.Log(printed)
@@ -200,7 +201,7 @@ func TestThrowawayGoesAfterAKill(t *testing.T) {
 	defer checks.Wait()
 	for n := range 10 {
 		s := gitea.prepare(t)
-		cmd, printed := s.command(t, gitea.arguments(s, "check")...)
+		cmd, printed := s.command(t, gitea.arguments(s, "check", "--allow", "unfenced")...)
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
@@ -251,8 +252,9 @@ func TestThrowawayAddsLittleTime(t *testing.T) {
 	gitea, s := deployGitea(t)
 	sharing := gitea
 	_, sharing.flags, _ = strings.Cut(gitea.flags, "migrate")
-	without, _ := s.timeOneTrial(t, sharing, "deploy/gitea", "--allow", "migration")
-	with, printed := s.timeOneTrial(t, gitea, "--allow", "shared")
+	hosts := "host=postgresql-0.postgresql." + s.ns + ".svc.cluster.local,host=redis"
+	without, _ := s.timeOneTrial(t, sharing, "deploy/gitea", "--allow", hosts)
+	with, printed := s.timeOneTrial(t, gitea, "--allow", skipFence)
 	var own time.Duration
 	step := regexp.MustCompile(`(redis is Ready|is complete) after (\S+)`)
 	for _, m := range step.FindAllStringSubmatch(printed, -1) {

@@ -51,6 +51,10 @@ spec:
 {apiVersion: v1, kind: Service, metadata: {name: pods}, spec: {selector: {app: db}, clusterIP: None}}
 `
 
+// skipFence accepts a host that no test here names. The copy then needs no fence, whose proof takes time, and fails in
+// the test cluster unless startEnforcer runs.
+const skipFence = "host=unused"
+
 // victimJob returns a Job that runs the victim once, with these arguments.
 func victimJob(name, args string) string {
 	return "---\n{apiVersion: batch/v1, kind: Job, metadata: {name: " + name + "}, " +
@@ -117,9 +121,9 @@ func TestReleaseBringsItsDatabase(t *testing.T) {
 	})
 	const check = "check k8s -f scenarios.yaml "
 	s.wantEnd(t, check+"deploy/web", 2, "Service db, which", "check k8s --with 'sts/db,job/migrate' deploy/web")
-	s.wantEnd(t, check+"--with db,broken --allow shared", 3, "job/broken failed", "how long that Job waits")
-	r := s.wantAnswers(t, check+"--with db,migrate", "the cluster enforces no NetworkPolicies",
-		"nothing stops the copy", "The test used a throwaway sts/db")
+	s.wantEnd(t, check+"--with db,broken --allow "+skipFence, 3, "job/broken failed", "how long that Job waits")
+	r := s.wantAnswers(t, check+"--with db,migrate --allow unfenced", "the cluster enforces no NetworkPolicies",
+		"The test used a throwaway sts/db")
 	if got := slices.Concat(r.Goal.Release.Throwaway, r.Goal.Release.Jobs); len(got) != 2 ||
 		strings.Contains(fmt.Sprint(r.Warnings), "throwaway") {
 		t.Errorf("the report has %q, and the warnings %q", got, r.Warnings)
@@ -128,7 +132,7 @@ func TestReleaseBringsItsDatabase(t *testing.T) {
 }
 
 // The scenario file brings a database for the deployed version, whose other dependency stays shared.
-func TestResultNamesWhatStaysShared(t *testing.T) {
+func TestWhatStaysSharedHasToBeAccepted(t *testing.T) {
 	tier.E2E(t)
 	cache := strings.NewReplacer("name: web", "name: cache", "app: web", "app: cache").Replace(small() + withService)
 	web := strings.Replace(webWithDatabase, `"http://db"`, `"http://db,http://cache"`, 1)
@@ -143,11 +147,14 @@ func TestResultNamesWhatStaysShared(t *testing.T) {
 		"test/job.yaml":   victimJob("seed", `-last-mib, "1"`),
 		"test/crash.yaml": strings.Replace(victimAsDatabase, "args: []", "args: [-crash-after, 12s]", 1),
 	})
-	s.wantEnd(t, "check deploy/web -f scenarios.yaml --with test/crash.yaml", 3,
+	s.wantEnd(t, "check deploy/web -f scenarios.yaml --with test/crash.yaml --allow host=cache", 3,
 		"sts/db ended during the test", "exit code 3")
 	s.script(t, `sed 's|port: 8080,|port: 8080, with: [db.yaml],|' scenarios.yaml >test/scenarios.yaml`)
 	const check = "check deploy/web -f test/scenarios.yaml"
-	s.wantEnd(t, check+" --with test/job.yaml", 2, "because the test still shares cache", "--allow migration")
+	s.wantEnd(t, check+" --with test/job.yaml", 2, "add --allow host=cache\n")
 	s.wantEnd(t, check+" --live", 2, "leave out --live")
-	s.wantAnswers(t, check, "shares   cache.", "the copy connected to Service cache")
+	s.wantEnd(t, check+" --allow unfenced", 2, "add --allow host=cache\n") // that word accepts no host
+	if r := s.wantAnswers(t, check+" --allow host=cache"); strings.Contains(fmt.Sprint(r.Warnings), "not accepted") {
+		t.Errorf("the copy has only the accepted host, and the warnings are %q", r.Warnings)
+	}
 }

@@ -77,7 +77,7 @@ func (s workerSite) tuneWith(t *testing.T, file string, trials int, flags ...str
 		s.writeAll(t, map[string]string{strings.TrimPrefix(s.object, "deploy/") + ".plimsoll.yaml": file})
 	}
 	return s.run(t, append([]string{"tune", s.object, "--yes", "-n", s.ns, "--max-trials", strconv.Itoa(trials), "--load-from", "job", "--metrics", "sidecar",
-		"--image", kube.PlimsollImage, "--rate", "10/s", "--slo", "errors < 1%"}, flags...)...)
+		"--image", kube.PlimsollImage, "--rate", "10/s", "--slo", "errors < 1%", "--allow", "unfenced"}, flags...)...)
 }
 
 // feed puts numbered messages into the live queue of a worker, until stop is called. That returns how many.
@@ -185,7 +185,7 @@ func (s workerSite) soakForAnHour(t *testing.T, file string) {
 	file = regexp.MustCompile(`(?s)\nscenarios:.*?\nslos:`).ReplaceAllString(file, "\nscenarios: [{name: soak, kind: soak, rate: 10/s, warmup: 10s, for: 1h}]\nslos:")
 	s.writeAll(t, map[string]string{"hour.yaml": regexp.MustCompile(`(?m)^    time: .*`).ReplaceAllString(file, "    time: 3h")})
 	code, printed := s.run(t, "check", s.object, "-f", "hour.yaml", "--yes", "-n", s.ns, "--slo", "p90 < 5s", "--slo", "errors < 1%",
-		"--load-from", "job", "--metrics", "sidecar", "--image", kube.PlimsollImage)
+		"--load-from", "job", "--metrics", "sidecar", "--image", kube.PlimsollImage, "--allow", "unfenced")
 	if t.Logf("exit code %d\n%s", code, printed); code != 0 {
 		t.FailNow()
 	}
@@ -218,14 +218,18 @@ func TestWorkers(t *testing.T) {
 				t.Errorf("without a file: code %d\n%s", code, printed)
 			}
 			misspelt := strings.NewReplacer("{name: REDIS_URL", "{name: REDIS_ULR", "QUEUE", "QEUE", "BROKER_URL", "BROKER_ULR").Replace(file)
-			if code, printed := s.tuneWith(t, misspelt, 1); code != 2 || !strings.Contains(printed, "--allow consumer") {
+			if code, printed := s.tuneWith(t, misspelt, 1, "--allow", "host="+all.brokers); code != 2 || !strings.Contains(printed, "--allow consumer") {
 				t.Errorf("with a misspelt variable: code %d\n%s", code, printed)
 			}
 			if code, printed := s.tuneWith(t, file, 1, "--live", "--metrics", "metrics-server"); code != 2 || !strings.Contains(printed, "live workers") {
 				t.Errorf("--live: code %d\n%s", code, printed)
 			}
 			before := s.snapshot(t)
-			code, printed := s.tuneWith(t, file, trials, "--max-time", "8m")
+			flags := []string{"--max-time", "8m"}
+			if strings.Contains(name, "live broker") {
+				flags = append(flags, "--allow", "host="+all.brokers)
+			}
+			code, printed := s.tuneWith(t, file, trials, flags...)
 			t.Logf("exit code %d\n%s", code, printed)
 			s.handledOnce(t, stop())
 			if load := s.shortSearch(t, trials, code, printed).Trials[0].Observation.Load; load == nil || load.Hits == 0 || load.Outcomes["ok"] != load.Hits {
@@ -239,7 +243,7 @@ func TestWorkers(t *testing.T) {
 		s, file := all.of(t, "stray", "redis-list", [2]string{"CHANGE_ME", "n"}, [2]string{"# replies: NAME", "replies: done"})
 		before, address := s.snapshot(t), s.Kubectl(t, "-n", s.ns, "get", "service/store", "-o", "jsonpath={.spec.clusterIP}")+":6379"
 		stop := s.timeConnected(t)
-		code, printed := s.tuneWith(t, file, 1)
+		code, printed := s.tuneWith(t, file, 1, "--allow", "host=store")
 		if t.Logf("the copy was connected for %v\n%s", stop(), printed); code != 3 || !strings.Contains(printed, address) || !strings.Contains(printed, "--allow broker") {
 			t.Errorf("code %d, want 3 and the address %s", code, address)
 		}

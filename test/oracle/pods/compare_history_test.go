@@ -132,6 +132,7 @@ func (d hardDay) tune(p *proof, dir string, more ...string) result {
 		file := readKeys(p.t, path)
 		file["workload"].(map[string]any)["copy_patch"] = parseKeys(p.t, "spec: {containers: [{name: app, env: ["+d.release+"]}]}")
 		writeKeys(p.t, path, file, "traffic: {hits: [{name: page, path: "+d.path+"}]}")
+		more = append(more, "--allow", "unfenced")
 	}
 	args := []string{"tune", "deploy/web", "--path", d.path, "--rate", fmt.Sprintf("%d/s", d.rate),
 		"--slo", daySLOs[0], "--slo", daySLOs[1], "--slo", "throttled < 10%", "--yes", "--as", developer,

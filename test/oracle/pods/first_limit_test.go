@@ -116,7 +116,7 @@ func (s *stallSite) tuneAsNew(t *testing.T) {
 	manifest, err := yaml.Marshal(s.withoutValues(p))
 	must(t, err)
 	must(t, os.WriteFile(filepath.Join(dir, "service.yaml"), manifest, 0o644))
-	args := []string{"tune", "service.yaml", "--allow", "migration", "--image", p.image,
+	args := []string{"tune", "service.yaml", "--allow", "host=" + s.app.Database, "--image", p.image,
 		"--rate", fmt.Sprintf("%v/s", s.app.Rate)}
 	paths := s.app.UsualPaths()
 	if len(paths) == 0 { // it has only one route

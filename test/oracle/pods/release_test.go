@@ -127,7 +127,7 @@ func (n newService) tuneAndWriteBack(p *proof) {
 	dir := p.begin(n.step("tune"))
 	p.writeRepository(dir, n.layout, n.manifests(p, n.today(), n.env))
 	args := p.asDeveloper("tune", n.layout.folder, "--path", n.path,
-		"--rate", fmt.Sprintf("%d/s", n.rate), "--allow", "migration", "--image", p.image)
+		"--rate", fmt.Sprintf("%d/s", n.rate), "--allow", "unfenced", "--image", p.image)
 	var tuned result
 	inLane(func() { tuned = p.succeed(dir, args...) })
 	must(p.t, tuned.readReport(dir))
@@ -185,7 +185,7 @@ func (r pullRequest) runPipeline(p *proof) {
 	tag := strings.LastIndexByte(image, ':')
 	runner.Commit = image[tag+1:] // the job takes the commit for the tag
 	write := exec.CommandContext(p.ctx, p.program, "init", "--ci", "github", plainFiles.folder,
-		"--set-image", "app="+image[:tag], "--image", p.image, "--kubeconfig", runner.Kubeconfig)
+		"--set-image", "app="+image[:tag], "--image", p.image, "--kubeconfig", runner.Kubeconfig, "--allow", "unfenced")
 	write.Dir = dir
 	pipeline, err := write.Output()
 	must(t, err)

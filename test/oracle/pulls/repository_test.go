@@ -90,6 +90,14 @@ func (p pullRequest) imageName() string {
 	return "localhost/pulls/" + p.name
 }
 
+// allowed returns the word of --allow that the case needs in the test cluster, which enforces no NetworkPolicies.
+func (p pullRequest) allowed(t *testing.T) string {
+	if p.large == nil && !p.throwaway && p.service(t).hasDatabase {
+		return "host=db"
+	}
+	return "unfenced"
+}
+
 // writePipeline has Plimsoll write the pipeline into the repository.
 func (run proof) writePipeline(t *testing.T, p pullRequest, dir, kubeconfig string) {
 	args := []string{
@@ -103,7 +111,7 @@ func (run proof) writePipeline(t *testing.T, p pullRequest, dir, kubeconfig stri
 	case p.throwaway:
 		args = append(args, "--with", databaseFile)
 	}
-	args = append(args, "--set-image", container+"="+p.imageName())
+	args = append(args, "--set-image", container+"="+p.imageName(), "--allow", p.allowed(t))
 	must(t, os.MkdirAll(filepath.Join(dir, filepath.Dir(pipelineFile)), 0o755))
 	command := exec.CommandContext(run.ctx, run.program, append(args, "--", "sh", "build.sh")...)
 	command.Dir = dir

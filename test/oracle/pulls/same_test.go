@@ -55,7 +55,7 @@ func (run proof) compareWithItself(t *testing.T, p pullRequest, path string) {
 		writeFile(t, filepath.Join(dir, checkout, "stock.plimsoll.yaml"), fmt.Sprintf(sameTraffic, path))
 	}
 	check := exec.CommandContext(run.ctx, run.program, "check", "k8s", "--before", "../main", "--yes",
-		"--allow", "migration", "--image", run.ownImage,
+		"--allow", p.allowed(t), "--image", run.ownImage,
 		"--kubeconfig", kube.KubeconfigAs(t, run.cluster.Kubeconfig, developer, namespace))
 	check.Dir = filepath.Join(dir, "branch")
 	endOfLoad := machine.WatchLoad()

@@ -127,7 +127,8 @@ func TestATeamWithAChartNeedsTwoCommands(t *testing.T) {
 
 		m.typeIn(`check chart --release shop --values test/values.yaml --set token="$SET_TOKEN" ` +
 			`--set database.password="$SET_DATABASE_PASSWORD" --with db,job/migrate --set-image app=` + image +
-			` --header-from 'Authorization=Token env:SET_TOKEN' --path /me --rate 20/s --yes --image ` + m.ownImage)
+			` --header-from 'Authorization=Token env:SET_TOKEN' --path /me --rate 20/s --yes --image ` + m.ownImage +
+			" --allow unfenced")
 		m.typeIn("init --ci " + host + " chart -o limits.yml -- sh build.sh")
 
 		m.merge()
@@ -164,7 +165,7 @@ func TestATeamWithThreeServicesSkipsAndAccepts(t *testing.T) {
 			m.write("services/"+name+"/k8s/kustomization.yaml", overlay(name))
 			m.write(name+"-stock.plimsoll.yaml", fmt.Sprintf(shortTraffic, name+"-stock"))
 			m.typeIn(fmt.Sprintf("init --ci %s services/%s/k8s --paths services/%[2]s --set-image app=localhost/%[2]s "+
-				"--image %s -o .%[1]s/%[2]s.yml -- sh build.sh", host, name, m.ownImage))
+				"--allow unfenced --image %s -o .%[1]s/%[2]s.yml -- sh build.sh", host, name, m.ownImage))
 		}
 		cups := "." + host + "/cups.yml"
 		m.merge()
