@@ -85,10 +85,10 @@ func Remedy(anyway string, names []string) fault.Remedy {
 // Refusal returns the error for a test that would share dependencies that nobody has accepted. who is like "a copy of
 // deploy/web", and otherwise is a sentence that says how the test can do without them.
 func Refusal(who string, missing []Dependency, otherwise string) error {
-	err := fmt.Errorf("%s would share hosts that you have not accepted:\n  %s\n%s",
-		who, strings.Join(lists.Map(missing, Dependency.String), "\n  "), otherwise)
-	return fault.WithRemedy(fault.BadInput(fault.Untestable(err)),
-		Remedy("if the test may use and migrate them,", Names(missing)))
+	err := fmt.Errorf("%s would share hosts that you have not accepted:\n  %s",
+		who, strings.Join(lists.Map(missing, Dependency.String), "\n  "))
+	err = fault.WithRemedy(fault.BadInput(fault.Untestable(err)), fault.Remedy{Text: "\n" + otherwise})
+	return fault.WithRemedy(err, Remedy("if the test may use and migrate them,", Names(missing)))
 }
 
 // ErrNobodyToAsk is the answer if a plan needs agreement, and nobody can give it.

@@ -190,3 +190,11 @@ func TestGateRefusesARunThatLacksAWord(t *testing.T) {
 		t.Errorf("the status names a flag: %s", r.Message)
 	}
 }
+
+func TestARefusalIsWordedForALoadTest(t *testing.T) {
+	copied := allow.Decide("it is new", []allow.Dependency{{Name: "db", Where: "DB_HOST"}}, allow.List{}, false)
+	r := verdict(api.Result{}, nil, copied.Refusal("deploy/web"))
+	if r.Phase != api.Refused || !strings.HasSuffix(r.Message, "spec.allow: host=db") || strings.Contains(r.Message, "--") {
+		t.Errorf("got %+v", r)
+	}
+}

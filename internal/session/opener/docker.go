@@ -88,6 +88,7 @@ func (o Opener) openDocker(ctx context.Context, file scenarios.File, p Plan) (_ 
 		Advise: project.Advise, Machine: func() trial.Machine { return project.Machine },
 		Close: sync.OnceValue(func() error { defer engine.Close(); return project.Close(context.Background()) })}
 	b.AcceptedHosts = allow.Names(hosts.missing)
+	b.Agreement.Sharing.List = hosts.accepted.With(hosts.missing)
 	b.Follow = func(_ context.Context, limits trial.Settings, soak func(*testbed.Testbed) error) error {
 		project.FollowAdvice(project.Advise(limits))
 		return soak(b)

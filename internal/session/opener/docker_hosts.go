@@ -23,6 +23,9 @@ type containerHosts struct {
 func (o Opener) hostsOfProject(source *types.Project, saved []string, p Plan) (containerHosts, error) {
 	words := o.Cluster.Allow
 	h := containerHosts{accepted: allow.NewList(saved, words), named: compose.Shared(source, words)}
+	if p.First != nil {
+		h.accepted = p.First.Sharing.List
+	}
 	h.missing = h.accepted.Missing(h.named)
 	if len(h.missing) > 0 && (o.Yes || p.First != nil) {
 		return h, allow.Refusal("the containers of the test", h.missing,

@@ -32,7 +32,9 @@ var dataFile = regexp.MustCompile(`\.(sql|csv|html?|md)$`)
 
 // settingsOf returns the settings of a service. Its variables include those from env_file and from .env.
 func settingsOf(p *types.Project, s types.ServiceConfig) []setting {
-	all := []setting{{where: "the command", text: strings.Join(slices.Concat(s.Entrypoint, s.Command), " ")}}
+	words := slices.Concat(s.Entrypoint, s.Command)
+	// One word may be a whole address, or a flag whose host is the next word.
+	all := []setting{{where: "the command", text: strings.Join(words, "\n") + "\n" + strings.Join(words, " ")}}
 	for _, server := range s.DNS {
 		all = append(all, setting{name: "server", where: "dns", text: server})
 	}

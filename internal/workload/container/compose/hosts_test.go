@@ -21,6 +21,7 @@ secrets: {url: {file: url.txt}}`
 		{`environment: [LIVE]`, "", "dotenv.example.com"},
 		{`env_file: web.env`, "", "10.1.2.3"},
 		{`command: [migrate, --host, primary]`, "", "primary"},
+		{`command: ["amqp://a:b@mq", "a:b@tcp(orders)/shop"]`, "", "mq orders"},
 		{`entrypoint: "sh -c 'psql -h orders.example.com && serve'"`, "", "orders.example.com"},
 		{`volumes: ["./:/app"]`, "", "dotenv.example.com"},
 		{`volumes: ["./seed.sql:/seed.sql"]`, "", ""},
