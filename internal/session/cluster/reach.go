@@ -23,7 +23,8 @@ import (
 func (t *copyTrials) throughService(load runner.LoadFunc) runner.LoadFunc {
 	return func(ctx context.Context, plan loadgen.Plan) (loadgen.Result, error) {
 		if t.inMesh && t.lacksService() && plan.Traffic.Queue == nil {
-			return loadgen.Result{}, errors.New("no load was sent, because it might reach the live Pods. " + serviceAdvice)
+			const cause = "no load was sent, because it might reach the live Pods. "
+			return loadgen.Result{}, errors.New(cause + serviceAdvice)
 		}
 		if plan.Traffic.FollowRedirects {
 			plan.OwnHosts = t.publicHosts(ctx)

@@ -47,10 +47,11 @@ func TestEachWayToNameADatabaseIsFound(t *testing.T) {
 func TestASettingThatCannotBeReadIsNoProof(t *testing.T) {
 	from := func(name, source string) string { return "env: [{name: " + name + ", valueFrom: {" + source + "}}]" }
 	const annotation = `fieldRef: {fieldPath: "metadata.annotations['a']"}`
+	fromDriver := strings.Replace(mountsConfigMap, "configMap: {name: web}", "csi: {driver: secrets.example.com}", 1)
 	for pod, want := range map[string][]string{
-		from("A", "fileKeyRef: {volumeName: v, path: a.env, key: A}"):                                       {"variable A"},
-		from("DB_HOST", annotation):                                                                         {"variable DB_HOST"},
-		strings.Replace(mountsConfigMap, "configMap: {name: web}", "csi: {driver: secrets.example.com}", 1): {"volume v"},
+		from("A", "fileKeyRef: {volumeName: v, path: a.env, key: A}"): {"variable A"},
+		from("DB_HOST", annotation):                                   {"variable DB_HOST"},
+		fromDriver:                                                    {"volume v"},
 
 		from("DD_SERVICE", annotation):                           nil,
 		from("POD_IP", "fieldRef: {fieldPath: status.podIP}"):    nil,

@@ -116,7 +116,8 @@ func TestWithoutRevisionsThePodsAreCompared(t *testing.T) {
 		"image: 'web:1'": true,
 	} {
 		k := releaseInShop{installed: []string{
-			workloadWith("Deployment", "image: 'web:1', env: [{name: A, value: b}]"), podWith("Deployment", "a", pod, ""),
+			workloadWith("Deployment", "image: 'web:1', env: [{name: A, value: b}]"),
+			podWith("Deployment", "a", pod, ""),
 		}}.compared(t)
 		if (k.Differs() != "") != differs {
 			t.Errorf("%s: %q", pod, k.Differs())
@@ -145,12 +146,15 @@ func TestWhatMakesACopyDiffer(t *testing.T) {
 		{releaseInShop{installed: live, manifests: same}, ""},
 		{releaseInShop{installed: loaded, manifests: same}, "the tag web:1 may name a new image"},
 		{releaseInShop{manifests: same}, "it is not deployed"},
-		{releaseInShop{installed: append(live[:4:4], primary)}, "Flagger may not have promoted it to deploy/web-primary"},
+		{releaseInShop{installed: append(live[:4:4], primary)},
+			"Flagger may not have promoted it to deploy/web-primary"},
 		{releaseInShop{installed: live[:2]}, "it has no Pod that shows which version is deployed"},
-		{releaseInShop{installed: live, manifests: []string{same[0], settings("c")}}, "the manifests change ConfigMap web"},
+		{releaseInShop{installed: live, manifests: []string{same[0], settings("c")}},
+			"the manifests change ConfigMap web"},
 		{releaseInShop{installed: live, images: map[string]string{"app": "web:2"}},
 			"it has image web:2, unlike the live Pods"},
-		{releaseInShop{installed: live, images: map[string]string{"app": "web:1"}}, "the tag web:1 may name a new image"},
+		{releaseInShop{installed: live, images: map[string]string{"app": "web:1"}},
+			"the tag web:1 may name a new image"},
 		{releaseInShop{installed: live, patch: `{"spec": {"hostname": "x"}}`}, "workload.copy_patch changes it"},
 		{releaseInShop{installed: live, with: []string{job}}, "the test brings job/migrate along"},
 		{releaseInShop{installed: runningWeb("image: web, imagePullPolicy: Always", "")},

@@ -103,7 +103,7 @@ func (c containerSettings) detectConsumer() (what string, framework scenarios.Fr
 	return "", ""
 }
 
-// workerByName is what detectConsumer returns if only the name of a program, a container or an image speaks of a worker.
+// workerByName is what detectConsumer returns if the only sign is the name of a program, a container or an image.
 const workerByName = "a worker"
 
 // findBroker returns a description of the first setting that holds the address of a broker outside the Pod, or "" if
