@@ -2,6 +2,7 @@ package main
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -82,6 +83,28 @@ func TestAComposeFileNeedsItsHostsAccepted(t *testing.T) {
 		got := plimsoll(t, nil, strings.Fields(check+flags)...)
 		if !strings.Contains(got.Err, remedy) || strings.Contains(got.Err, "hunter2") {
 			t.Errorf("%q: want %q, and got %+v", flags, remedy, got)
+		}
+	}
+}
+
+func TestTheCommentOfARefusedPullRequestNamesTheLabel(t *testing.T) {
+	t.Chdir(t.TempDir())
+	t.Setenv("DOCKER_HOST", "unix://"+filepath.Join(t.TempDir(), "no.sock"))
+	const commit = "git init -q; git -c user.name=a -c user.email=a@example.test commit -qm target --allow-empty"
+	if printed, err := exec.Command("sh", "-ec", commit).CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, printed)
+	}
+	saveFile(t, "compose.yaml", "services: {web: {image: web, environment: {DB_HOST: orders}}}")
+	saveFile(t, "scenarios.yaml", `
+workload: {kind: docker, compose: [compose.yaml], port: 80, containers: [{name: web}], hosts: [orders]}
+traffic: {hits: [{name: main, path: /}]}
+scenarios: [{name: soak, kind: soak, rate: 60/s, for: 1m}]
+slos: [p90 < 4s]`)
+	const check = "check --yes --target-branch HEAD --hosts-label hosts-123 -o comment=comment.md --labels "
+	for labels, want := range map[string]string{"accept-123": "commit is hosts-123", "bug,hosts-123": "no.sock"} {
+		got := plimsoll(t, nil, strings.Fields(check+labels)...)
+		if comment, _ := os.ReadFile("comment.md"); !strings.Contains(string(comment), want) {
+			t.Errorf("with the labels %s, want %q, and got %+v:\n%s", labels, want, got, comment)
 		}
 	}
 }
