@@ -35,7 +35,7 @@ func TestFenceKeepsTheCopyIn(t *testing.T) {
 	if load := r.Trials[0].Observation.Load; load == nil || load.Hits == 0 || load.Outcomes["ok"] > 0 {
 		t.Errorf("no request may reach the cache, and the load was %+v:\n%s", load, printed)
 	}
-	namesBoth := regexp.MustCompile(`tried to connect to cache .*[\d.]+:80.* add --allow host=cache$`)
+	namesBoth := regexp.MustCompile(`tried to connect to cache\S* \([\d.]+:80\), .* add --allow host=cache`)
 	if !slices.ContainsFunc(r.Warnings, namesBoth.MatchString) {
 		t.Errorf("no warning names the address and the flag:\n%s", printed)
 	}
