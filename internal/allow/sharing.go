@@ -88,7 +88,7 @@ func (s Sharing) Refusal(name string) error {
 	}
 	if s.Reach == Listed {
 		return Refusal(who, s.Missing(),
-			"Bring such a host along with --with, or replace its setting with workload.copy_patch")
+			"Replace such a setting with workload.copy_patch, or for a service, bring the host along with --with")
 	}
 	err := fmt.Errorf("%s could reach a host that is built into its image. Its settings name none", who)
 	return fault.WithRemedy(fault.BadInput(fault.Untestable(err)), fault.Allow("to test it anyway,", Unfenced))

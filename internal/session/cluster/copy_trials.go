@@ -92,7 +92,7 @@ func (t *copyTrials) notePeers(ctx context.Context) {
 		return
 	}
 	seen := t.counters.AllContacts()
-	if t.boundary.Changed != "" && len(seen.All) == 0 { // an init container may have kept the Pod from starting
+	if t.boundary.Changed != "" && !seen.Known { // an init container may have kept the Pod from starting
 		seen = t.counters.ReadContacts(ctx)
 	}
 	t.boundary.endTrial(ctx, seen)

@@ -124,10 +124,13 @@ func (j *job) confirm(ctx context.Context, c connection) error {
 	w, bed := j.copy, j.bed
 	plan, err := w.Plan(ctx, bed.Goal, tuner.Decide(bed.Goal, nil).Settings, c.DryRun)
 	if err == nil {
-		err = errors.Join(c.refusal(kube.Plan{System: plan.System}), c.unaccepted(w.Original().String(), j.boundary.Sharing))
+		err = c.refusal(kube.Plan{System: plan.System})
 	}
 	if err != nil {
 		return err
+	}
+	if err := c.unaccepted(w.Original().String(), j.boundary.Sharing); err != nil {
+		return errors.Join(c.unrepeatable(), err) // so that one more try has all flags
 	}
 	b := c.jobPlan(fmt.Sprintf("%s in namespace %s is not started or changed: plimsoll runs a copy", w.Original(), c.namespace), bed.Goal)
 	b.line("creates", "%s (one Pod) for each run, even while the real Job runs; deleted after it", w.Target())
@@ -183,13 +186,22 @@ func (r Request) jobPlan(title string, g trial.Goal) *planLines {
 
 // agreeToJob shows the plan, and asks for agreement. needs are the words of --allow that a yes accepts.
 func (r Request) agreeToJob(ctx context.Context, plan *planLines, needs []string) error {
-	switch r.Tell.Notice(plan.short.String()); {
-	case r.DryRun:
+	r.Tell.Notice(plan.short.String())
+	if r.DryRun {
 		return ErrDryRun
-	case r.Unattended && !slices.Contains(r.Allow, allow.Repeat):
-		return refuse(allow.Repeat, "each trial does the Job's work again, so --yes is not enough")
+	}
+	if err := r.unrepeatable(); err != nil {
+		return err
 	}
 	return allow.Ask(ctx, r.Confirm, needs)
+}
+
+// unrepeatable returns an error if nobody will be asked, and the user has not allowed the work of a Job to be repeated.
+func (r Request) unrepeatable() error {
+	if r.Unattended && !slices.Contains(r.Allow, allow.Repeat) {
+		return refuse(allow.Repeat, "each trial does the Job's work again, so --yes is not enough")
+	}
+	return nil
 }
 
 // RunOnce implements workload.Job.

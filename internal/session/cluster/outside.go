@@ -33,8 +33,8 @@ func (b *boundary) notePeers(ctx context.Context, seen sidecar.Contacts) error {
 		return err
 	}
 	o := &b.outside
-	o.tried = withNewPeers(o.tried, directory.Outside(seen.All))
-	o.reached = withNewPeers(o.reached, directory.Outside(seen.Reached))
+	o.tried = withNewNames(o.tried, directory.Outside(seen.All))
+	o.reached = withNewNames(o.reached, directory.Outside(seen.Reached))
 	return nil
 }
 
@@ -45,8 +45,8 @@ func (b *boundary) endTrial(ctx context.Context, seen sidecar.Contacts) {
 	b.outside.isCurrent = isNoted && seen.Known
 }
 
-// withNewPeers returns the known peers, and then those of more that have another name.
-func withNewPeers(known, more []allow.Dependency) []allow.Dependency {
+// withNewNames returns the known dependencies, and then those of more that have another name.
+func withNewNames(known, more []allow.Dependency) []allow.Dependency {
 	for _, peer := range more {
 		if !slices.Contains(allow.Names(known), peer.Name) {
 			known = append(known, peer)
@@ -86,7 +86,7 @@ func (b *boundary) breachAlarm(look func() sidecar.Contacts) runner.Alarm {
 // host lifts the fence, so the flag has to accept what the settings name too.
 func (b *boundary) remedy() fault.Remedy {
 	const anyway = "bring what it needs along with --with, or if it may use and migrate"
-	names := allow.Names(withNewPeers(slices.Clone(b.Named), b.outside.tried))
+	names := allow.Names(withNewNames(slices.Clone(b.Named), b.outside.tried))
 	if len(names) == 0 {
 		return allow.Remedy(anyway+" a host,", []string{"NAME"})
 	}

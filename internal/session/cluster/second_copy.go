@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/allow"
@@ -60,9 +61,10 @@ func (i inspection) secondCopyDiffers(ctx context.Context, plan kube.Plan) []str
 	if s.Reach == allow.AsDeployed {
 		return append(lines, "the second copy shares what the live Pods share")
 	}
-	if more := allow.Names(s.Missing()); len(more) > 0 {
+	if len(s.Missing()) > 0 { // an accepted host also lifts the fence of the first copy
+		more := accepted.Missing(withNewNames(slices.Clone(first.Named), s.Missing()))
 		return append(lines, "the second copy is left out, unless you add --allow "+
-			strings.Join(allow.HostWords(more), ","))
+			strings.Join(allow.HostWords(allow.Names(more)), ","))
 	}
 	return lines
 }
