@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/event"
@@ -234,6 +235,8 @@ func (c *check) runTrials(ctx context.Context, r *run) (Result, error) {
 	m.Kind = now.Kind
 	if stopped == nil && isRestored {
 		m.RunBefore(ctx, trials)
+		warnings, notes = r.remarks() // the second copy may have had other peers
+		report.Warnings = lists.AppendNew(report.Warnings, warnings...)
 	}
 
 	verdict := baseline.Conclude(m.Goal, trials, stopped)

@@ -39,7 +39,7 @@ func newDependency(t *testing.T) dependency {
 // waitsFor looks whether the connection to address waits.
 func waitsFor(t *testing.T, address net.Addr) bool {
 	t.Helper()
-	all, err := Opened()
+	all, err := new(Sockets).Opened()
 	if err != nil {
 		t.Fatal(err)
 	}

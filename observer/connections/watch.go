@@ -26,9 +26,6 @@ type Connection struct {
 // clients would otherwise be taken for its dependencies.
 type Sockets struct{ served map[uint16]bool }
 
-// Opened is Sockets.Opened for a single look.
-func Opened() ([]Connection, error) { return new(Sockets).Opened() }
-
 // Moment has all of them at one time.
 type Moment struct {
 	At          time.Time
@@ -41,7 +38,7 @@ func Watch(sockets func() (map[uint32]bool, error)) (stop func() []Moment) {
 	var seen []Moment
 	own := map[uint32]bool{} // of the look before
 	look := func() {
-		all, err := Opened()
+		all, err := new(Sockets).Opened()
 		if err == nil {
 			own, err = owned(all, own, sockets)
 		}
