@@ -233,7 +233,8 @@ func images(w *world) {
 		w.rollOut("shop")
 		run := w.awaitOpen(i + 1)
 		job := w.awaitRun(run, api.Running, "").Status.Job
-		if order := w.run("get", "job/"+job, "-o", "jsonpath={..args[2]}"); !strings.Contains(order, `"Unapproved":true`) {
+		order := w.run("get", "job/"+job, "-o", "jsonpath={.spec.template.spec.containers[0].args[2]}")
+		if !strings.Contains(order, `"Unapproved":true`) {
 			w.Errorf("the copy of a new image does not count as changed: %s", order)
 		}
 		w.end(run, c.verdict)

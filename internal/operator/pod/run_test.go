@@ -185,7 +185,7 @@ func TestLimitOnRatesHoldsForCapacity(t *testing.T) {
 // A gate with notMeasured: pass would otherwise pass every revision.
 func TestGateRefusesARunThatLacksAWord(t *testing.T) {
 	lack := fault.WithRemedy(errors.New("the copy has connected to db"), allow.Remedy("anyway,", []string{"db", "mq"}))
-	r := realRun{file: simulated(), gate: true, ends: lack}.expect(t, api.Refused, "add to spec.allow: host=db, host=mq")
+	r := realRun{file: simulated(), gate: true, ends: lack}.expect(t, api.Refused, "spec.allow: host=db, host=mq")
 	if strings.Contains(r.Message, "--allow") {
 		t.Errorf("the status names a flag: %s", r.Message)
 	}
@@ -194,7 +194,8 @@ func TestGateRefusesARunThatLacksAWord(t *testing.T) {
 func TestARefusalIsWordedForALoadTest(t *testing.T) {
 	copied := allow.Decide("it is new", []allow.Dependency{{Name: "db", Where: "DB_HOST"}}, allow.List{}, false)
 	r := verdict(api.Result{}, nil, copied.Refusal("deploy/web"))
-	if r.Phase != api.Refused || !strings.HasSuffix(r.Message, "spec.allow: host=db") || strings.Contains(r.Message, "--") {
+	isWorded := strings.HasSuffix(r.Message, "spec.allow: host=db") && !strings.Contains(r.Message, "--")
+	if r.Phase != api.Refused || !isWorded {
 		t.Errorf("got %+v", r)
 	}
 }

@@ -43,8 +43,9 @@ const IgnoreProduction = "ignore-production"
 // Words returns all that the administrator can allow, including the words of a test's spec.allow.
 func Words() []string {
 	return []string{
-		Local, Commands, Addresses, Files, Environment, Patches, PullRequests, HighRates, allow.Consumer, allow.Stateful,
-		allow.Volumes, allow.Registry, allow.Scheduler, allow.Broker, allow.Shared, IgnoreProduction,
+		Local, Commands, Addresses, Files, Environment, Patches, PullRequests, HighRates,
+		allow.Consumer, allow.Stateful, allow.Volumes, allow.Registry, allow.Scheduler, allow.Broker, allow.Shared,
+		IgnoreProduction,
 	}
 }
 

@@ -41,7 +41,7 @@ func (h containerHosts) isFenced() bool { return h.accepted.IsEmpty() && len(h.n
 func (h containerHosts) planRow() [3]string {
 	switch {
 	case h.isFenced():
-		return [3]string{"shares", "no host", ": the containers get no route to the outside. --allow host=NAME opens it"}
+		return [3]string{"shares", "no host", ": the containers get no route out. --allow host=NAME opens it"}
 	case len(h.named) == 0:
 		return [3]string{"shares", "whatever these containers call outside"}
 	}

@@ -13,7 +13,8 @@ import (
 
 // withHosts returns a scenario file that accepts these hosts, and whose saved flags accept all.
 func withHosts(hosts string) string {
-	return "workload: {kind: kubernetes, object: deploy/web, port: 80, containers: [{name: app}], hosts: [" + hosts + `]}
+	return `workload: {kind: kubernetes, object: deploy/web, port: 80, containers: [{name: app}],
+  hosts: [` + hosts + `]}
 traffic: {hits: [{name: main, path: /}]}
 scenarios: [{name: soak, kind: soak, rate: 60/s, for: 1m}]
 slos: [p90 < 4s]
@@ -37,7 +38,9 @@ func inPullRequest(t *testing.T, target string) {
 
 func TestAPullRequestAcceptsNoHostForItself(t *testing.T) {
 	const label = "hosts-web-123"
-	labelled := func(labels string) PullRequest { return PullRequest{Target: "HEAD", Labels: labels, HostsLabel: label} }
+	labelled := func(labels string) PullRequest {
+		return PullRequest{Target: "HEAD", Labels: labels, HostsLabel: label}
+	}
 	for name, c := range map[string]struct {
 		target string
 		pull   PullRequest

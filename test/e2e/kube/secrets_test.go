@@ -69,7 +69,8 @@ func TestSecretsOfAPodStayOutOfAllThatARunWrites(t *testing.T) {
 		t.Run(object, func(t *testing.T) {
 			sources := secretSources
 			if object == "job/web" { // it has never run, so its plan names each host that it shares
-				sources = strings.NewReplacer("SECRET:9092", "mq:9092", "redis://SECRET", "redis://:SECRET@db").Replace(sources)
+				publicHosts := strings.NewReplacer("SECRET:9092", "mq:9092", "redis://SECRET", "redis://:SECRET@db")
+				sources = publicHosts.Replace(sources)
 			}
 			sources, stored := expect.Planted(uint64(cmp.Or(*seed, 1))+1, sources)
 			manifest, secrets := expect.Planted(uint64(cmp.Or(*seed, 1)), manifest)
