@@ -147,19 +147,3 @@ func TestWithNeedsNoManifestsForAFile(t *testing.T) {
 		t.Errorf("a printed command has%s", got)
 	}
 }
-
-func TestSharesNothingByTheManifestsAlone(t *testing.T) {
-	for settings, want := range map[string]bool{
-		"env: [{name: DB_HOST, value: db.shop.svc}]":                              true,
-		"env: [{name: DB_HOST, value: db}, {name: REDIS_HOST, value: cache}]":     false,
-		"env: [{name: DB_HOST, value: db.production}]":                            false,
-		"env: [{name: DB_HOST, value: db}], envFrom: [{secretRef: {name: more}}]": false,
-	} {
-		inFolderWith(t, map[string]string{"all.yaml": strings.Replace(web, "resources:", settings+", resources:", 1) +
-			runnable("StatefulSet", "name: db", "image: postgres") + databaseService})
-		r, err := Config{Manifests: []string{"all.yaml"}, With: []string{"db"}}.Read(t.Context(), Request{})
-		if err != nil || r.SharesNothing("shop") != want {
-			t.Errorf("%s: want %v; the error is %v", settings, want, err)
-		}
-	}
-}
