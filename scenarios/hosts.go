@@ -14,6 +14,6 @@ func hostsField(w *Workload) field {
 		return scalar(s, matching("the name of one host, such as db.example.com, without a wildcard", hostShape))
 	}
 	return field{key: "hosts", value: list(&w.Hosts, 0, host),
-		doc: "[The hosts that you have accepted](safety.md#which-hosts-does-the-copy-reach) for a test to use and to migrate. " +
-			"`--allow host=NAME` adds one for a run."}
+		doc: "[The hosts that you have accepted](safety.md#which-hosts-does-the-copy-reach) for a test to use " +
+			"and to migrate. `--allow host=NAME` adds one for a run."}
 }

@@ -41,7 +41,8 @@ type List struct {
 
 // NewList returns the list that the key workload.hosts and the words of --allow make together.
 func NewList(hosts, words []string) List {
-	l := List{Hosts: slices.Clone(hosts), All: slices.Contains(words, Shared), Unfenced: slices.Contains(words, Unfenced)}
+	l := List{Hosts: slices.Clone(hosts)}
+	l.All, l.Unfenced = slices.Contains(words, Shared), slices.Contains(words, Unfenced)
 	for _, word := range words {
 		if name, isHost := strings.CutPrefix(word, Host); isHost {
 			l.Hosts = lists.AppendNew(l.Hosts, name)

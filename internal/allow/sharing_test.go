@@ -40,7 +40,8 @@ func TestWhatACopySharesAndNeeds(t *testing.T) {
 			t.Errorf("%s: reach %d needs %q, want reach %d and %q", name, s.Reach, got, c.reach, c.needs)
 		}
 		err := s.Refusal("deploy/web")
-		if (err == nil) != (c.needs == "") || (err != nil && !strings.HasSuffix(fault.Message(err), "--allow "+c.needs)) {
+		if (err == nil) != (c.needs == "") ||
+			(err != nil && !strings.HasSuffix(fault.Message(err), "--allow "+c.needs)) {
 			t.Errorf("%s: the refusal is %v", name, err)
 		}
 		if err != nil && c.isOpen && !strings.Contains(err.Error(), "no fence (no right)") {

@@ -102,7 +102,8 @@ func (p Place) Validate(words []string) error {
 		switch {
 		case isHost && !scenarios.IsHostName(name):
 			// The word is not repeated, because a whole URL may hold a password.
-			all = append(all, errors.New("--allow: host= takes the name of one host; write it like host=db.example.com"))
+			all = append(all,
+				errors.New("--allow: host= takes the name of one host; write it like host=db.example.com"))
 		case word == migration:
 			all = append(all, errors.New("--allow migration is gone, because it accepted every host. Leave it out: "+
 				"the test then names the hosts that it needs, and you accept each with --allow host=NAME"))

@@ -84,7 +84,8 @@ func TestAKindOfPolicyThatCannotBeListedIsNoProof(t *testing.T) {
 		{resource.Resource, "shop", false, "CiliumNetworkPolicy to-db of cilium.io may let"},
 		{resource.Resource, "other", true, "you may not list ciliumnetworkpolicies.cilium.io"},
 	} {
-		policy := pluginPolicy(t, resource.Group, "kind: CiliumNetworkPolicy, spec: {egress: [{toEntities: [world]}]}, "+
+		policy := pluginPolicy(t, resource.Group, "kind: CiliumNetworkPolicy, "+
+			"spec: {egress: [{toEntities: [world]}]}, "+
 			"metadata: {name: to-db, namespace: "+c.namespace+"}")
 		policies := dynamic.NewSimpleDynamicClient(runtime.NewScheme(), &policy.Unstructured)
 		policies.PrependReactor("list", "*", func(clienttesting.Action) (bool, runtime.Object, error) {

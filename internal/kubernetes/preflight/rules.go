@@ -197,8 +197,9 @@ func namespaceRule() Rule {
 // pluginPolicyRules are for the policies of network plugins. A fence is not proven while one of them can't be listed.
 func pluginPolicyRules() (all []Rule) {
 	for _, group := range slices.Sorted(maps.Keys(fence.PluginKinds)) {
-		all = append(all, Rule{Group: group, Resources: fence.PluginKinds[group], Verbs: []string{"list"}, Cluster: true,
-			Gives: "the proof that no policy of the network plugin opens a fence", Optional: true, Seldom: true})
+		all = append(all, Rule{Group: group, Resources: fence.PluginKinds[group], Verbs: []string{"list"},
+			Gives:   "the proof that no policy of the network plugin opens a fence",
+			Cluster: true, Optional: true, Seldom: true})
 	}
 	return all
 }

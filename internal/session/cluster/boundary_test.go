@@ -47,7 +47,8 @@ func TestOnlyAPersonAcceptsWithAYes(t *testing.T) {
 }
 
 func TestAYesSavesNoWiderWordThanItHasAccepted(t *testing.T) {
-	for want, b := range map[string]*boundary{"unfenced": unfenced(withDatabase("")), "": unfenced(withDatabase("db"))} {
+	boundaries := map[string]*boundary{"unfenced": unfenced(withDatabase("")), "": unfenced(withDatabase("db"))}
+	for want, b := range boundaries {
 		if got := strings.Join(agreementTo(kube.Plan{Sharing: b.Sharing}).Risks, ","); got != want {
 			t.Errorf("%+v saves --allow %q, want %q", b.Sharing, got, want)
 		}

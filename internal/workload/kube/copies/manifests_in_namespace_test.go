@@ -139,7 +139,8 @@ func TestWhichNamesAcceptAHost(t *testing.T) {
 		{"db.shop.svc.other.local", "db", false},
 	} {
 		named := releaseInShop{
-			manifests: []string{webIn("", fromConfigMap), coreObject("ConfigMap", "", "web", "data: {DB_HOST: "+c.host+"}")},
+			manifests: []string{webIn("", fromConfigMap),
+				coreObject("ConfigMap", "", "web", "data: {DB_HOST: "+c.host+"}")},
 		}.mustOpen(t).Shared()
 		if len(named) != 1 || (allow.List{Hosts: []string{c.accepted}}).Accepts(named[0]) != c.want {
 			t.Errorf("%+v: the settings name %+v", c, named)

@@ -14,7 +14,8 @@ import (
 func settingsWith(t *testing.T, pod, file string) PodSettings {
 	t.Helper()
 	if file != "" {
-		pod = strings.TrimPrefix(pod+", volumeMounts: [{name: v}] | volumes: [{name: v, secret: {secretName: s}}]", ", ")
+		const mount = ", volumeMounts: [{name: v}] | volumes: [{name: v, secret: {secretName: s}}]"
+		pod = strings.TrimPrefix(pod+mount, ", ")
 	}
 	return sourcesOf(t, fmt.Sprintf("s: {app.conf: %q}, e: {KAFKA_GROUP_ID: a, EUREKA_URI: b}", file)).
 		Resolve(workerPod(t, pod))
