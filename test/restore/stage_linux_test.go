@@ -139,7 +139,7 @@ func (s *stage) settle(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	ctx, cancel := context.WithTimeout(ctx, setUpTime)
 	defer cancel()
 	why := ""
 	err = poll(ctx, 25*time.Millisecond, func() (bool, error) {

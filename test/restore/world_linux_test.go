@@ -81,9 +81,12 @@ func (w *world) name(what string) string { return fmt.Sprintf("%s-%d", what, w.n
 // definitionsResource is that of custom resource definitions.
 var definitionsResource = schema.GroupVersionResource{Group: "apiextensions.k8s.io", Version: "v1", Resource: "customresourcedefinitions"}
 
+// setUpTime is the longest wait for a step of the set-up. With empty caches, compilers leave these tests little CPU.
+const setUpTime = 5 * time.Minute
+
 // define makes the custom resources and waits until they are served.
 func (w *world) define(ctx context.Context, files []string) error {
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	ctx, cancel := context.WithTimeout(ctx, setUpTime)
 	defer cancel()
 	for _, file := range files {
 		f, err := os.Open(file)

@@ -69,9 +69,10 @@ func freePort(t *testing.T) string {
 	return ""
 }
 
+// awaitPort waits until a broker listens. RabbitMQ needs minutes while compilers fill empty caches.
 func awaitPort(t *testing.T, port string) (address string) {
 	t.Helper()
-	for began := time.Now(); time.Since(began) < 3*time.Minute; time.Sleep(50 * time.Millisecond) {
+	for began := time.Now(); time.Since(began) < 10*time.Minute; time.Sleep(50 * time.Millisecond) {
 		if c, err := net.Dial("tcp", "127.0.0.1:"+port); err == nil {
 			must(t, c.Close())
 			return "127.0.0.1:" + port
