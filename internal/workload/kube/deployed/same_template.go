@@ -75,6 +75,7 @@ func missingIn(live, template core.PodTemplateSpec) string {
 
 // fieldsOf returns the spec as the values of JSON.
 func fieldsOf(spec core.PodSpec) map[string]any {
+	//lint:ignore SA1019 manifests may still use the old field, and the API server accepts it
 	spec.ServiceAccountName = cmp.Or(spec.ServiceAccountName, spec.DeprecatedServiceAccount)
 	fields, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(&spec) // every spec is valid JSON
 	return fields
