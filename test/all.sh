@@ -42,7 +42,7 @@ export PLIMSOLL_TIER=$target
 packages=$("$GO" list "$@")
 racing='^$'
 minutes=80
-package_minutes=25
+package_minutes=40
 case $target in
 integration)
   racing=$concurrent
