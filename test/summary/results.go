@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
 // These are the actions with which a test or a package ends.
@@ -92,10 +94,25 @@ func (all *results) tests(action string) []testID {
 	return slices.DeleteFunc(ids, func(id testID) bool { return id.name == "" || all.of[id].action != action })
 }
 
+// busySkips returns the tests that have skipped because the machine was too busy.
+func (all *results) busySkips() []testID {
+	return slices.DeleteFunc(all.tests(skipped), func(id testID) bool {
+		return !strings.HasPrefix(all.of[id].reason(), tier.TooBusy)
+	})
+}
+
 // secondTries returns the top-level tests that may be tried again, because only tests that measure time have failed in
-// their packages. A panic, a time-out and a data race get no second try.
+// their packages. A panic, a time-out and a data race get no second try. If more tests have skipped for a busy machine
+// than a run may have, those are tried again too.
 func (all *results) secondTries(list skipList) []testID {
 	var again []testID
+	if busy := all.busySkips(); len(busy) > mostBusySkips {
+		for _, id := range busy {
+			if !slices.Contains(again, id.root()) && all.of[id.root()].action != failed {
+				again = append(again, id.root())
+			}
+		}
+	}
 	refused := map[string]bool{}
 	for _, id := range all.tests(failed) {
 		ranToItsEnd := slices.Contains(all.of[testID{pkg: id.pkg}].output, "FAIL\n")

@@ -51,17 +51,13 @@ func (s summary) failures() []string {
 		}
 	}
 	skips, _ := s.skips()
-	busy := 0
 	for _, id := range skips {
 		reason := s.run.of[id].reason()
-		if strings.HasPrefix(reason, tier.TooBusy) {
-			busy++
-		}
 		if s.inCI && !s.list.allows(id, reason, s.isRoot) {
 			lines = append(lines, fmt.Sprintf("%s was skipped, and %s does not list that: %s", id, skipsFile, reason))
 		}
 	}
-	if busy > mostBusySkips {
+	if busy := len(s.run.busySkips()); busy > mostBusySkips {
 		lines = append(lines, fmt.Sprintf("%d tests were skipped on a busy machine, and only %d may be",
 			busy, mostBusySkips))
 	}

@@ -90,7 +90,11 @@ func TestWhatFailsARun(t *testing.T) {
 func TestOnlyATestThatMeasuresTimeGetsASecondTry(t *testing.T) {
 	slow := events("TestLatency", failed, "")
 	ended := events("", failed, "FAIL\n")
+	twoBusy := skip("TestLatency/a", tier.TooBusy) + skip("TestLatency/b", tier.TooBusy) +
+		events("TestLatency", passed, "")
 	for _, c := range []struct{ name, events, want string }{
+		{"two skips on a busy machine", twoBusy, "[]"},
+		{"three", skip("TestLatency/c", tier.TooBusy) + twoBusy, "[web TestLatency]"},
 		{"a slow reply", slow + ended, "[web TestLatency]"},
 		{"a subtest", events("TestLatency/p99", failed, "") + slow + ended, "[web TestLatency]"},
 		{"another test", events("TestA", failed, "") + ended, "[]"},
