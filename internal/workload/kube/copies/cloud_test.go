@@ -37,6 +37,7 @@ func TestDependenciesWithoutAHostAreShared(t *testing.T) {
 		{variable("SQS_QUEUE_NAME", ""), ""},
 		{variable("QUEUE_CONNECTION", "database"), ""},
 		{variable("OTEL_SERVICE_NAME", "cache"), ""},
+		{"args: [--grpc-service-name=cache]", ""},
 		{variable("RATE_LIMIT_BUCKET", "100"), ""},
 	} {
 		r := withDatabase(c.settings)

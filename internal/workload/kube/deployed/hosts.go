@@ -244,8 +244,9 @@ func (d clusterDNS) localService(host string) string {
 	return ""
 }
 
-// ownName matches the variables with which a program tells its monitoring what the program itself is called.
-var ownName = regexp.MustCompile(`^((OTEL|DD|ELASTIC_APM|JAEGER|APP)_)?SERVICE(_NAME)?$`)
+// ownName matches the variables and flags with which a program tells its monitoring what the program itself is called.
+var ownName = regexp.MustCompile(`^((OTEL|DD|ELASTIC_APM|JAEGER|APP)_)?SERVICE(_NAME)?$|` +
+	`^--((otel|jaeger|grpc)-)?service-name$`)
 
 // SettingForService returns the place of a setting that refers to a Service without looking like an address: the name
 // of the Service under a name such as HOST_OF_DB or DB_SERVICE, or the variable that the kubelet sets for the Service.
