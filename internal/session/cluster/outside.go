@@ -105,7 +105,7 @@ func (b *boundary) warnings() []string {
 			"What it did there is real" + allow.Remedy("if it may do that,", allow.Names(others)).Text}
 	case !b.IsFenced() && !b.outside.known:
 		return []string{"whether the copy connected to a host that you have not accepted is not known: " +
-			"only the sidecar of --metrics sidecar sees its connections"}
+			"no sidecar of --metrics sidecar has reported its connections"}
 	}
 	return nil
 }
