@@ -51,6 +51,7 @@ func TestCopyHasItsOwnDatabase(t *testing.T) {
 		t.Fatal("docs/safety.md has no scenario file")
 	}
 	text := strings.NewReplacer("postgres:17", kube.PostgresImage, "namespace: shop", "namespace: "+s.ns,
+		"p99 < 500ms, errors < 0.1%", "restarts <= 0", // ten requests are too few to judge the others
 		"rate: 50/s, warmup: 30s, for: 5m", "rate: 2/s, warmup: 1s, for: 6s").Replace(string(example[1]))
 	if err := os.WriteFile(filepath.Join(s.dir, "scenarios.yaml"), []byte(text), 0o644); err != nil {
 		t.Fatal(err)
