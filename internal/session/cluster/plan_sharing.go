@@ -88,9 +88,13 @@ func (b *planLines) fence(s allow.Sharing) {
 
 // hosts adds the hosts that the settings of the copy name. Each host that the deployed version does not use gets a line
 // of its own. A copy of the deployed version with that version's hosts is no news, so they are only a detail then.
+// Nobody has to accept those hosts, so the ones in Secrets are left out.
 func (b *planLines) hosts(plan kube.Plan) {
 	var lines, unchanged []string
 	for _, h := range plan.Hosts.Named {
+		if h.InSecret && plan.Sharing.Reach == allow.AsDeployed {
+			continue
+		}
 		if !h.New {
 			unchanged = append(unchanged, h.Name)
 			continue

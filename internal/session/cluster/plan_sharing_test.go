@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
@@ -41,6 +42,17 @@ func TestOnlyATestThatSharesNothingHasNoWarningOfItsBroker(t *testing.T) {
 		text.risks(deployed.Target{}, kube.Plan{Sharing: b.Sharing, Conduct: deployed.Conduct{Broker: "MQ names one"}})
 		if strings.Contains(text.short.String(), "MQ names one") != warns {
 			t.Errorf("%+v: the plan says %q", b.Sharing, &text.short)
+		}
+	}
+}
+
+func TestAHostInASecretIsShownOnlyForAChangedCopy(t *testing.T) {
+	hosts := deployed.Hosts{Named: []deployed.Host{{Name: "db.internal", InSecret: true}}}
+	for reach, want := range map[allow.Reach]bool{allow.AsDeployed: false, allow.Listed: true} {
+		var text planLines
+		text.hosts(kube.Plan{Hosts: hosts, Sharing: allow.Sharing{Reach: reach}})
+		if all := text.short.String() + text.details.String(); strings.Contains(all, "db.internal") != want {
+			t.Errorf("with reach %d, the plan says %q", reach, all)
 		}
 	}
 }

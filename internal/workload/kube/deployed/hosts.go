@@ -25,6 +25,8 @@ type Host struct {
 	Absent  bool
 	// Aliases are the other forms that the cluster's DNS has for the name.
 	Aliases []string
+	// InSecret is true if the setting takes its value, or a part of the value, from a Secret.
+	InSecret bool
 }
 
 // withoutClusterDomain returns db.shop for db.shop.svc and db.shop.svc.cluster.local, and other names unchanged.
@@ -68,7 +70,7 @@ func (r *Reader) Hosts(ctx context.Context, sources SettingSources, pod, unpatch
 		listed[key] = true
 		host := Host{Name: h.name, Setting: h.where(), New: !inUse[key], Service: dns.localService(h.name)}
 		host.Absent = host.Service != "" && sources.servicesKnown && !hasService(sources.services, host.Service)
-		host.Aliases = r.aliases(h.name)
+		host.Aliases, host.InSecret = r.aliases(h.name), h.setting.secret
 		hosts.Named = append(hosts.Named, host)
 		if target := externalName(sources.services, host.Service); target != "" && !listed[r.hostKey(target)] {
 			listed[r.hostKey(target)] = true
@@ -151,7 +153,8 @@ func (p PodSettings) namedHosts() (all []namedHost) {
 	for _, c := range p.containers {
 		add := func(name string, s podSetting) {
 			text := c.expand(s.value, anyReference)
-			for _, host := range HostsIn(name, text.value, s.secret || text.secret) {
+			s.secret = s.secret || text.secret
+			for _, host := range HostsIn(name, text.value, s.secret) {
 				all = append(all, namedHost{host, s})
 			}
 		}
