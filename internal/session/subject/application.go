@@ -47,6 +47,9 @@ func (r *Reader) readApplication(ctx context.Context, entry *Subject) error {
 		if err != nil {
 			return err
 		}
+		if r.PullRequest != (PullRequest{}) { // only the entry's list is read from the target branch
+			file.Workload.Hosts = nil
+		}
 		a.Files = append(a.Files, file)
 		replicas = append(replicas, max(file.Workload.Replicas, 1))
 		secrets = append(secrets, file.Secrets()...)
