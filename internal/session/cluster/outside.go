@@ -104,8 +104,8 @@ func (b *boundary) warnings() []string {
 		return []string{"the copy also connected to " + peersText(others) + ", which you have not accepted. " +
 			"What it did there is real" + allow.Remedy("if it may do that,", allow.Names(others)).Text}
 	case !b.IsFenced() && !b.outside.known:
-		return []string{"whether the copy connected to a host that you have not accepted is not known: " +
-			"no sidecar of --metrics sidecar has reported its connections"}
+		return []string{"the copy may have connected to a host that you have not accepted. " +
+			"No sidecar has reported its connections, which takes --metrics sidecar and a running Pod"}
 	}
 	return nil
 }

@@ -93,7 +93,7 @@ func (r *Reader) waysToAccept(hosts []string, path string) string {
 	if r.PullRequest.HostsLabel == "" {
 		return text
 	}
-	text += "\n  - Or have them in that key in this pull request. A maintainer then adds the label of its newest commit"
+	text += "\n  - Or add them in this pull request. A maintainer then adds the label of the newest commit"
 	if _, onGitLab := r.LookupEnv("GITLAB_CI"); onGitLab {
 		text += ",\n    and runs a new pipeline"
 	}
