@@ -104,7 +104,7 @@ func (b *boundary) warnings() []string {
 		return []string{"the copy also connected to " + peersText(others) + ", which you have not accepted. " +
 			"What it did there is real" + allow.Remedy("if it may do that,", allow.Names(others)).Text}
 	case !b.IsFenced() && !b.outside.known:
-		return []string{"the copy may have connected to a host that you have not accepted. " +
+		return []string{"it is not known whether the copy connected to a host that you have not accepted. " +
 			"No sidecar has reported its connections, which takes --metrics sidecar and a running Pod"}
 	}
 	return nil
