@@ -281,6 +281,8 @@ type ContainerUse struct {
 	Restarts int    `json:"restarts"`
 	// KillsUncounted: the source has no count of OOM kills. The status of the Pod shows all but those of child processes.
 	KillsUncounted bool `json:"oom_kills_uncounted,omitempty"`
+	// UnreadHeap says why the live data of its heap is missing. It is absent unless Step.CollectedHeaps names it.
+	UnreadHeap UnreadHeap `json:"unread_heap,omitempty"`
 	// Source of these figures; empty: the kernel beside Plimsoll.
 	Source string `json:"source,omitempty"`
 	// MetricsServer is usage by the metrics API of the cluster; nil if it had no sample in the window.
