@@ -87,6 +87,8 @@ type Runtime struct {
 	// LiveData is what a JVM's heap held after the last of so many Collections.
 	LiveData    *scenarios.Bytes `json:",omitempty"`
 	Collections int              `json:",omitempty"`
+	// UnreadHeap says why a JVM or Node.js has no LiveData.
+	UnreadHeap trial.UnreadHeap `json:",omitempty"`
 	// Inventory is nil unless one was taken since the sample before.
 	Inventory *trial.Inventory `json:",omitempty"`
 }

@@ -19,6 +19,8 @@ type Heap struct {
 	SmallShare float64 `json:"share_of_small_limit,omitempty"`
 	// Fillable: the runtime can touch its whole heap at the start, as a JVM can. See Step.FullHeaps.
 	Fillable bool `json:"fillable,omitempty"`
+	// Assumed is true if the process hides options that may set another ceiling. No value is sized by such a heap.
+	Assumed bool `json:"assumed,omitempty"`
 	// NodeJS is true for the heap of Node.js.
 	NodeJS bool `json:"node_js,omitempty"`
 	// Lean: the heap starts small, and grows only as far as its live data needs. A JVM's serial collector does so.
@@ -35,6 +37,9 @@ type Program struct {
 	// Saving is absent unless that cache has a known size, and saves itself to disk. Its kind is "saving".
 	Saving *LiveUse `json:"saving,omitempty"`
 }
+
+// HidesHeap reports whether the ceiling of the program's heap is only assumed.
+func (p Program) HidesHeap() bool { return p.Heap != nil && p.Heap.Assumed }
 
 // smallHeap is HotSpot's default heap: 96Mi, and 30% more on 64 bits.
 const smallHeap = 1.3 * 96 * float64(scenarios.MiB)

@@ -7,15 +7,16 @@ type UnreadHeap string
 
 // The causes. Those that name a signal or an inspector are of Node.js.
 const (
-	EndedBySignal    UnreadHeap = "ended_by_signal"
-	SignalIgnored    UnreadHeap = "signal_ignored"
-	InspectorExposed UnreadHeap = "inspector_exposed"
-	InspectorInUse   UnreadHeap = "inspector_in_use"
-	OptionsDropped   UnreadHeap = "options_dropped"
-	OtherNamespace   UnreadHeap = "other_namespace"
-	UnsupportedJVM   UnreadHeap = "unsupported_jvm"
-	RuntimeSilent    UnreadHeap = "runtime_silent"
-	ProcessesUnseen  UnreadHeap = "processes_unseen"
+	EndedBySignal     UnreadHeap = "ended_by_signal"
+	SignalIgnored     UnreadHeap = "signal_ignored"
+	InspectorDisabled UnreadHeap = "inspector_disabled"
+	InspectorExposed  UnreadHeap = "inspector_exposed"
+	InspectorInUse    UnreadHeap = "inspector_in_use"
+	OptionsDropped    UnreadHeap = "options_dropped"
+	OtherNamespace    UnreadHeap = "other_namespace"
+	UnsupportedJVM    UnreadHeap = "unsupported_jvm"
+	RuntimeSilent     UnreadHeap = "runtime_silent"
+	ProcessesUnseen   UnreadHeap = "processes_unseen"
 )
 
 // Explain returns a clause that says why the heap was not read, and a sentence that says what would help. Neither ends
@@ -26,8 +27,9 @@ func (u UnreadHeap) Explain() (cause, remedy string) {
 		return "Plimsoll's SIGUSR1, which opens the inspector of Node.js, ended the service",
 			"Remove the service's listener for SIGUSR1"
 	case SignalIgnored:
-		return "SIGUSR1 did not open the inspector of Node.js",
-			"Remove the service's listener for SIGUSR1, or the option --disable-sigusr1 or --permission"
+		return "SIGUSR1 did not open the inspector of Node.js", "Remove the service's listener for SIGUSR1"
+	case InspectorDisabled:
+		return "the inspector of Node.js is turned off", "Remove --disable-sigusr1 or --permission for the test"
 	case InspectorExposed:
 		return "the options of Node.js may open its inspector at another address than 127.0.0.1:9229",
 			"Remove --inspect and --inspect-port from those options"

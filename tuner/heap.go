@@ -31,6 +31,12 @@ type jvm struct {
 	unlimitedHeap *trial.Heap
 }
 
+// programIn returns what the processes of a container have shown in a trial, unless they hide the size of their heap.
+func programIn(t trial.Trial, container string) (_ trial.Program, isRead bool) {
+	shows := func(p trial.Program) bool { return p.Container == container && !p.HidesHeap() }
+	return lists.Find(t.Observation.Programs, shows)
+}
+
 // findHeap trusts the running process most, then the workload's definition.
 func (s *search) findHeap(l *limit) {
 	lean := false
@@ -38,9 +44,9 @@ func (s *search) findHeap(l *limit) {
 		l.facts.Heap = &heap
 	}
 	for _, t := range s.trials {
-		if at := slices.IndexFunc(t.Observation.Programs, func(p trial.Program) bool { return p.Container == l.Container }); at >= 0 {
-			if heap := t.Observation.Programs[at].Heap; heap != nil || l.readIn == 0 && t.Verdict.Judgement == trial.Pass { // a start script may have died early
-				l.facts.Heap, l.readIn = heap, cmp.Or(l.readIn, t.Number)
+		if p, isRead := programIn(t, l.Container); isRead {
+			if p.Heap != nil || (l.readIn == 0 && t.Verdict.Judgement == trial.Pass) { // a start script may die early
+				l.facts.Heap, l.readIn = p.Heap, cmp.Or(l.readIn, t.Number)
 			}
 			if len(t.Step.FullHeaps) == 0 {
 				lean = l.facts.Heap != nil && l.facts.Heap.Lean
@@ -65,7 +71,7 @@ func (s *search) findHeap(l *limit) {
 // it has been lean under any, today's limit is tried, and a trial at that limit has the last word.
 func (s *search) staysLean(l *limit) (lean bool) {
 	for _, t := range s.trials {
-		p, _ := lists.Find(t.Observation.Programs, func(p trial.Program) bool { return p.Container == l.Container })
+		p, _ := programIn(t, l.Container)
 		switch atToday := t.Step.Settings.Limit(l.Limit) == s.goal.Before.Limit(l.Limit); {
 		case p.Heap == nil || len(t.Step.FullHeaps) > 0:
 		case p.Heap.Lean:

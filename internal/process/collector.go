@@ -1,6 +1,7 @@
 package process
 
 import (
+	"cmp"
 	"io"
 	"net"
 	"sync"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/process/places"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 const (
@@ -20,37 +22,42 @@ const (
 	longestHistogram = 32 << 20
 )
 
+// measure makes a runtime collect its garbage, and returns the live data, or the cause why there is none. It returns
+// neither if the runtime has skipped the collection.
+type measure func() (live *scenarios.Bytes, cause trial.UnreadHeap)
+
 // collector measures the live data of a heap now and then.
 type collector struct {
-	// measure makes the runtime collect its garbage. live is nil without an answer, and skipped is true if the runtime
-	// has not collected.
-	measure func() (live *scenarios.Bytes, skipped bool)
+	measure measure
 	every   time.Duration
+	// duringFirst is the cause that holds while the first collection runs.
+	duringFirst trial.UnreadHeap
 
 	mu sync.Mutex
 	// due is zero during a collection.
 	due   time.Time
 	live  *scenarios.Bytes
+	cause trial.UnreadHeap
 	count int
 }
 
-// liveData is that of the last of count collections, and begins the next one if it is due.
-func (c *collector) liveData() (_ *scenarios.Bytes, count int) {
-	if c == nil {
-		return nil, 0
-	}
+// liveData returns the result of the last of count collections, and begins the next one if it is due.
+func (c *collector) liveData() (_ *scenarios.Bytes, _ trial.UnreadHeap, count int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !c.due.IsZero() && time.Now().After(c.due) {
 		c.due = time.Time{}
+		if c.count == 0 {
+			c.cause = cmp.Or(c.duringFirst, c.cause)
+		}
 		go c.collect()
 	}
-	return c.live, c.count
+	return c.live, c.cause, c.count
 }
 
 // newCollector returns a collector whose first collection is due after the time every.
-func newCollector(every time.Duration, measure func() (*scenarios.Bytes, bool)) *collector {
-	return &collector{measure: measure, every: every, due: time.Now().Add(every)}
+func newCollector(every time.Duration, m measure) *collector {
+	return &collector{measure: m, every: every, due: time.Now().Add(every), cause: trial.RuntimeSilent}
 }
 
 // collectsEvery returns the time between two collections. A leak test judges no response time, and is short.
@@ -63,29 +70,39 @@ func (p *process) collectsEvery() time.Duration {
 
 func (c *collector) collect() {
 	began := time.Now()
-	live, skipped := c.measure()
+	live, cause := c.measure()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.due = began.Add(max(c.every, restPerPause*time.Since(began))); live == nil || !skipped {
-		c.live, c.count = live, c.count+1
+	if c.due = began.Add(max(c.every, restPerPause*time.Since(began))); live != nil || cause != "" {
+		c.live, c.cause = live, cause
+		c.count++
 	}
 }
 
 // liveDataOfJVM returns the measure of a collector for a JVM. That JVM has listened on its attach socket from its
-// start, so it needs no signal.
-func liveDataOfJVM(socket, counters string, heap *heapPlaces) func() (*scenarios.Bytes, bool) {
+// start, so it needs no signal. counters is "" if the JVM shares none, as when its user has no name.
+//
+// While native code holds an array, a JVM skips the collection and counts garbage too. The counters show that, and
+// without them the lower of two readings is taken. ZGC and Shenandoah, which have no policy, never collect for a
+// reading: they count only what they can reach.
+func liveDataOfJVM(socket, counters string, heap *heapPlaces) measure {
 	const full = "sun.gc.collector.1.invocations"
-	return func() (*scenarios.Bytes, bool) {
+	return func() (*scenarios.Bytes, trial.UnreadHeap) {
 		before := parseCounters(content(counters))
 		live, classes := histogram(socket)
-		// While native code holds an array, a JVM skips the collection and counts garbage too. ZGC and Shenandoah,
-		// which have no policy, never collect for this: they count only what they can reach.
 		hasPolicy := before.texts["sun.gc.policy.name"] != ""
-		skipped := hasPolicy && parseCounters(content(counters)).numbers[full] == before.numbers[full]
-		if live != nil && !skipped {
-			heap.Store(&classes)
+		switch {
+		case live == nil:
+			return nil, trial.RuntimeSilent
+		case hasPolicy && parseCounters(content(counters)).numbers[full] == before.numbers[full]:
+			return nil, ""
+		case counters == "":
+			if second, itsClasses := histogram(socket); second != nil && *second < *live {
+				live, classes = second, itsClasses
+			}
 		}
-		return live, skipped
+		heap.Store(&classes)
+		return live, ""
 	}
 }
 

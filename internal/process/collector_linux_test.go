@@ -1,10 +1,14 @@
 package process
 
 import (
+	"errors"
+	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
@@ -62,6 +66,29 @@ func TestASkippedCollectionIsNotLiveData(t *testing.T) {
 		if live := r.collect(); live != nil && *live > 63*mib {
 			t.Errorf("%v are live, want 61Mi", *live)
 		}
+	}
+}
+
+// Such a JVM shares no counters, and the file of options hides the ceiling of its heap.
+func TestLiveDataOfAJVMWhoseUserHasNoName(t *testing.T) {
+	const nameless = 54321
+	if os.Geteuid() != 0 {
+		t.Skip("needs root")
+	}
+	classes := holder(t)
+	options := filepath.Join(classes, "options")
+	if err := errors.Join(os.Chmod(filepath.Dir(classes), 0o755), os.WriteFile(options, []byte("-Xmx99m"), 0o644)); err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.CommandContext(t.Context(), "java", "-cp", classes, "@"+options, "Holder", "20")
+	cmd.Env = optionsFor(runtimes.HeapChanges{Collected: app})
+	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nameless, Gid: nameless}}
+	r := run(t, cmd, "ready")
+	if got := r.runtime(scenarios.GiB); got == nil || got.Heap == nil || !got.Heap.Assumed || !got.Heap.Fillable {
+		t.Fatalf("the runtime is %+v", got)
+	}
+	if live := r.collect(); live == nil || *live < 20*mib || *live > 24*mib {
+		t.Errorf("%v are live, want 20Mi", live)
 	}
 }
 

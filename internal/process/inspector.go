@@ -15,62 +15,101 @@ import (
 	"github.com/plimsoll/plimsoll/internal/process/proc"
 	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
-const (
-	// inspectorAddress is where Node.js listens once it has got SIGUSR1.
-	inspectorAddress = "127.0.0.1:9229"
-	// openInspector is SIGUSR1 of Linux.
-	openInspector = syscall.Signal(10)
-)
+// inspectorAddress is where Node.js listens once it has got SIGUSR1.
+var inspectorAddress = netip.MustParseAddrPort("127.0.0.1:9229")
+
+// openInspector is SIGUSR1 of Linux.
+const openInspector = syscall.Signal(10)
 
 // inspector reads the live data of a Node.js process with the protocol of its debugger.
 type inspector struct {
 	// dir is the folder of the process in /proc.
 	dir string
-	// ignoresSignal is true once the signal has opened no inspector. A program may take it for something else.
-	ignoresSignal bool
-	hasAnswered   bool
+	// noSignal says why the process gets no further signal. A program may take the signal for something else.
+	noSignal    trial.UnreadHeap
+	hasAnswered bool
 	// samples is true if the process is to record which functions allocate what its heap keeps.
 	samples bool
 }
 
-// liveData makes the process collect its garbage, and returns what the heaps and the buffers of its threads then hold.
-// It adds the sampled functions to functions. If sharesPort is true, the inspector is closed afterwards.
-func (i *inspector) liveData(sharesPort bool, functions places.Amounts) (_ scenarios.Bytes, answers bool) {
-	if !i.open() {
-		return 0, false
+// liveData makes the process collect its garbage, and returns what the heaps and the buffers of its threads then hold,
+// or the cause why that is not known. It adds the sampled functions to functions. If sharesPort is true, the inspector
+// is closed afterwards.
+func (i *inspector) liveData(sharesPort bool, functions places.Amounts) (scenarios.Bytes, trial.UnreadHeap) {
+	if cause := i.open(); cause != "" {
+		return 0, cause
 	}
 	bytes, profile, err := askForLiveData(sharesPort, i.samples)
 	if sharesPort {
-		i.awaitListening(false)
+		await(func() bool { return !i.listens() })
 	}
 	if err != nil || bytes <= 0 {
-		return 0, false
+		return 0, trial.RuntimeSilent
 	}
 	folder, _ := os.Readlink(i.dir + "/cwd") // without it, files are named without their folders
 	profile.AddTo(functions, folder)
 	i.hasAnswered = true
-	i.ignoresSignal = false // it was only slow
-	return bytes, true
+	i.noSignal = "" // it was only slow
+	return bytes, ""
 }
 
-// open asks the process to start its inspector, and reports whether that process listens at inspectorAddress. Nothing
-// is ever sent to the inspector of another process.
-func (i *inspector) open() bool {
+// open makes the process listen at inspectorAddress, or returns the cause why the process does not. Nothing is ever
+// sent to the inspector of another process.
+func (i *inspector) open() trial.UnreadHeap {
 	for _, kind := range []string{"/ns/net", "/ns/pid"} {
 		theirs, err := os.Readlink(i.dir + kind)
-		if ours, _ := os.Readlink("/proc/self" + kind); err != nil || theirs != ours {
-			return false
+		if err != nil { // the process has ended
+			return trial.RuntimeSilent
+		}
+		if ours, _ := os.Readlink("/proc/self" + kind); theirs != ours {
+			return trial.OtherNamespace
 		}
 	}
-	if !i.ignoresSignal && listeningSocket(i.dir) == 0 && i.catchesSignal() && opensOnLoopback(i.dir) {
-		if signal(i.dir, openInspector) != nil {
-			return false
-		}
-		i.ignoresSignal = !i.awaitListening(true) && !i.hasAnswered
+	switch {
+	case i.listens():
+		return ""
+	case i.noSignal != "":
+		return i.noSignal
+	case isInspectorPortTaken(i.dir):
+		return trial.InspectorInUse
+	case !i.catchesSignal():
+		return trial.InspectorDisabled
+	case namesOtherAddress(i.dir):
+		return trial.InspectorExposed
 	}
-	return i.listens()
+	cause := i.sendSignal()
+	if cause != trial.SignalIgnored || !i.hasAnswered {
+		i.noSignal = cause
+	}
+	return cause
+}
+
+// sendSignal sends SIGUSR1, and returns "" if the inspector then opens at inspectorAddress. A process title may hide an
+// option that names another address. An inspector asks for no password, so it is closed there at once.
+func (i *inspector) sendSignal() trial.UnreadHeap {
+	known := proc.ListeningAddresses(i.dir)
+	if signal(i.dir, openInspector) != nil {
+		return trial.RuntimeSilent
+	}
+	cause := trial.SignalIgnored
+	await(func() bool {
+		now := proc.ListeningAddresses(i.dir)
+		opened := slices.DeleteFunc(slices.Clone(now), func(a netip.AddrPort) bool { return slices.Contains(known, a) })
+		known = now
+		switch {
+		case slices.Contains(now, inspectorAddress):
+			cause = ""
+		case slices.ContainsFunc(opened, closeInspector):
+			cause = trial.InspectorExposed
+		case residentBytes(i.dir) < 0:
+			cause = trial.EndedBySignal
+		}
+		return cause != trial.SignalIgnored
+	})
+	return cause
 }
 
 // signal sends a signal to the process with this folder in /proc.
@@ -83,14 +122,11 @@ func signal(dir string, s syscall.Signal) error {
 	return p.Signal(s)
 }
 
-// awaitListening waits until the inspector has opened or closed its port, and reports whether that has happened.
-func (i *inspector) awaitListening(wanted bool) bool {
-	for began := time.Now(); i.listens() != wanted; sleep.For(context.Background(), 50*time.Millisecond) {
-		if time.Since(began) > 2*time.Second {
-			return false
-		}
+// await returns when isDone is true, or after two seconds.
+func await(isDone func() bool) {
+	for began := time.Now(); !isDone() && time.Since(began) < 2*time.Second; {
+		sleep.For(context.Background(), 20*time.Millisecond)
 	}
-	return true
 }
 
 var caughtSignals = regexp.MustCompile(`\nSigCgt:\s*([0-9a-f]+)`)
@@ -106,20 +142,19 @@ func (i *inspector) catchesSignal() bool {
 	return mask&(1<<(openInspector-1)) != 0
 }
 
-// listeningSocket returns the inode of the socket that listens at inspectorAddress, or 0 if the port is free.
-func listeningSocket(dir string) uint32 {
-	sockets, _ := proc.TCP4(dir) // the process may have ended
-	address := netip.MustParseAddrPort(inspectorAddress)
-	for inode, s := range sockets {
-		if s.State == proc.Listening && s.Local == address {
-			return inode
+// isInspectorPortTaken reports whether any process in the network of this one listens where the inspector would.
+func isInspectorPortTaken(dir string) bool {
+	sockets, _ := proc.TCP(dir) // the process may have ended
+	for _, s := range sockets {
+		isOnLoopback := s.Local.Addr() == inspectorAddress.Addr() || s.Local.Addr().IsUnspecified()
+		if s.State == proc.Listening && isOnLoopback && s.Local.Port() == inspectorAddress.Port() {
+			return true
 		}
 	}
-	return 0
+	return false
 }
 
-// listens reports whether the socket that listens at inspectorAddress belongs to the process.
+// listens reports whether the process itself listens at inspectorAddress.
 func (i *inspector) listens() bool {
-	own, _ := proc.SocketInodes(i.dir) // the process may have ended
-	return slices.Contains(own, listeningSocket(i.dir))
+	return slices.Contains(proc.ListeningAddresses(i.dir), inspectorAddress)
 }

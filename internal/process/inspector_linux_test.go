@@ -8,8 +8,10 @@ import (
 	"testing"
 
 	"github.com/plimsoll/plimsoll/internal/process/places"
+	"github.com/plimsoll/plimsoll/internal/process/proc"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // holdsData keeps 20Mi in its heap and 30Mi in buffers, and has dropped 100Mi.
@@ -27,13 +29,37 @@ func TestLiveDataOfNode(t *testing.T) {
 
 	second := start(t, marked, "node", "-e", holdsData)
 	second.runtime(scenarios.GiB)
-	if live := second.collect(); live != nil {
-		t.Errorf("a process got the live data of another, which has the inspector's port: %v", *live)
+	if live := second.collect(); live != nil || second.look(0).UnreadHeap != trial.InspectorInUse {
+		t.Errorf("another process has the inspector's port, but this one gives %+v", second.look(0))
 	}
 	unmarked := start(t, nil, "node", "-e", holdsData)
 	unmarked.runtime(scenarios.GiB)
-	if unmarked.collect() != nil {
+	if unmarked.collect() != nil || unmarked.look(0).UnreadHeap != trial.OptionsDropped {
 		t.Error("a process without the mark was made to collect")
+	}
+}
+
+func TestWhyTheHeapOfNodeIsNotRead(t *testing.T) {
+	const titled = `process.title = "shop"; ` + staysUp
+	for want, arguments := range map[trial.UnreadHeap][]string{
+		trial.EndedBySignal:     {"-e", `process.on("SIGUSR1", () => process.exit()); ` + staysUp},
+		trial.SignalIgnored:     {"-e", `process.on("SIGUSR1", () => {}); ` + staysUp},
+		trial.InspectorDisabled: {"--disable-sigusr1", "-e", staysUp},
+		trial.InspectorExposed:  {"--inspect-port=127.0.0.2:0", "-e", titled},
+	} {
+		t.Run(string(want), func(t *testing.T) {
+			r := start(t, optionsFor(runtimes.HeapChanges{Collected: app}), append([]string{"node"}, arguments...)...)
+			r.runtime(scenarios.GiB)
+			for range 2 {
+				if live, got := r.nodes.liveData(); live != nil || got != want {
+					t.Errorf("got %v and the cause %q", live, got)
+				}
+			}
+			isClosed := func() bool { return len(proc.ListeningAddresses("/proc/"+r.pid)) == 0 }
+			if await(isClosed); !isClosed() {
+				t.Error("an inspector has stayed open")
+			}
+		})
 	}
 }
 
@@ -58,6 +84,7 @@ require("worker_threads").parentPort.postMessage(0); Atomics.wait(new Int32Array
 		want                   scenarios.Bytes // in MiB, without what Node.js itself holds
 	}{
 		{"a title", "npm_lifecycle_script=prisma migrate deploy && next start -p 3000", "", 50},
+		{"a title that hides the command line", "", `process.title = "node-red"; ` + holdsData, 50},
 		{"npm start", "", `process.title = "npm start"; globalThis.kept = Buffer.alloc(300 << 20, 1);
 const child = require("child_process").fork("` + plain + `"); process.on("SIGTERM", () => child.kill())`, 50},
 		{"a cluster", "", `const cluster = require("cluster"); let ready = 0;

@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/netip"
 	"time"
 
 	"github.com/gorilla/websocket"
 
 	"github.com/plimsoll/plimsoll/internal/process/places"
+	"github.com/plimsoll/plimsoll/internal/process/proc"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -43,20 +45,12 @@ type result struct {
 // askForLiveData has a session of its own for each reading, because Node.js does not exit while a session is open. If
 // closes is true, the inspector gives up its port afterwards. The profile is empty unless samples is true.
 func askForLiveData(closes, samples bool) (_ scenarios.Bytes, profile places.NodeProfile, _ error) {
-	id, err := inspectedID()
+	s, err := connect(inspectorAddress, answerWithin)
 	if err != nil {
 		return 0, profile, err
 	}
-	dialer := websocket.Dialer{HandshakeTimeout: answerWithin}
-	connection, _, err := dialer.Dial("ws://"+inspectorAddress+"/"+id, nil)
-	if err != nil {
-		return 0, profile, err
-	}
-	defer func() { _ = connection.Close() }() // the answer is already read
-	connection.SetReadLimit(longestAnswer)
-	_ = connection.SetReadDeadline(time.Now().Add(answerWithin)) // fails only once it is closed
+	defer s.end(closes)
 	const held = `{"expression": "(m => m.heapUsed + m.external)(process.memoryUsage())"}`
-	s := &session{connection: connection, ended: map[string]bool{}}
 	s.call("", "NodeWorker.enable", `{"waitForDebuggerOnStart": false}`)
 	s.call("", "HeapProfiler.collectGarbage", "{}")
 	sum := s.call("", "Runtime.evaluate", held).Result.Value
@@ -73,10 +67,24 @@ func askForLiveData(closes, samples bool) (_ scenarios.Bytes, profile places.Nod
 		s.call("", "Runtime.evaluate", start)
 		profile = s.call("", "HeapProfiler.getSamplingProfile", "{}").Profile
 	}
+	return scenarios.Bytes(sum), profile, err
+}
+
+// closeInspector makes the inspector at this address give up its port, and reports whether an inspector was there.
+func closeInspector(address netip.AddrPort) bool {
+	s, err := connect(proc.OnLoopback(address), 5*time.Second)
+	if err == nil {
+		s.end(true)
+	}
+	return err == nil
+}
+
+// end ends the session. If closes is true, the inspector gives up its port.
+func (s *session) end(closes bool) {
 	if closes {
 		s.call("", "Runtime.evaluate", `{"expression": "void setTimeout(() => process._debugEnd())"}`)
 	}
-	return scenarios.Bytes(sum), profile, err
+	_ = s.connection.Close() // every answer is already read
 }
 
 // call calls a method in a worker thread, or in the main thread if worker is "", and returns its result.
@@ -108,15 +116,25 @@ func (s *session) call(worker, method, parameters string) result {
 	return result{}
 }
 
-// inspectedID returns the path at which the inspector takes sessions.
-func inspectedID() (string, error) {
-	client := http.Client{Timeout: answerWithin, Transport: &http.Transport{DisableKeepAlives: true}}
-	reply, err := client.Get("http://" + inspectorAddress + "/json/list")
+// connect begins a session with the inspector at this address. Each step, and then the session, may take that long.
+func connect(address netip.AddrPort, within time.Duration) (*session, error) {
+	client := http.Client{Timeout: within, Transport: &http.Transport{DisableKeepAlives: true}}
+	client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+	reply, err := client.Get("http://" + address.String() + "/json/list")
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	defer reply.Body.Close()
 	var targets [1]struct{ ID string }
-	err = json.NewDecoder(io.LimitReader(reply.Body, longestAnswer)).Decode(&targets)
-	return targets[0].ID, err
+	if err := json.NewDecoder(io.LimitReader(reply.Body, longestAnswer)).Decode(&targets); err != nil {
+		return nil, err
+	}
+	dialer := websocket.Dialer{HandshakeTimeout: within}
+	connection, _, err := dialer.Dial("ws://"+address.String()+"/"+targets[0].ID, nil)
+	if err != nil {
+		return nil, err
+	}
+	connection.SetReadLimit(longestAnswer)
+	_ = connection.SetReadDeadline(time.Now().Add(within)) // fails only once it is closed
+	return &session{connection: connection, ended: map[string]bool{}}, nil
 }

@@ -6,8 +6,7 @@ import (
 	"strings"
 )
 
-// shortestWithOption is the length of the shortest command line that can size the heap of Node.js, or give its
-// inspector an address.
+// shortestWithOption is the length of the shortest command line that can size the heap of Node.js.
 const shortestWithOption = len("node --env-file=e a ")
 
 var (

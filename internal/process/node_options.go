@@ -21,13 +21,10 @@ var (
 	plainOptions = strings.NewReplacer("_", "-", `"`, "", `'`, "", `\`, "")
 )
 
-// opensOnLoopback reports whether SIGUSR1 is known to open the inspector of the Node.js process in this folder of /proc
-// at inspectorAddress. An inspector asks for no password, so any doubt about the options counts against the signal.
-func opensOnLoopback(dir string) bool {
-	command, known := nodeCommand(dir)
-	if !known || isClusterPrimary(dir) {
-		return false
-	}
+// namesOtherAddress reports whether the visible options of the Node.js process in this folder of /proc may open its
+// inspector elsewhere than at inspectorAddress. An inspector asks for no password, so an unreadable file counts too.
+func namesOtherAddress(dir string) bool {
+	command, _ := nodeCommand(dir) // sendSignal deals with hidden options
 	options := strings.Join(command, " ") + " " + variablesOf(dir)["NODE_OPTIONS"]
 	for _, m := range optionFile.FindAllStringSubmatch(options, -1) {
 		path := dir + "/cwd/" + cmp.Or(m[1], "node.config.json")
@@ -36,16 +33,16 @@ func opensOnLoopback(dir string) bool {
 		}
 		text := content(path)
 		if text == "" {
-			return false
+			return true
 		}
 		options += " " + text
 	}
 	for _, m := range inspectorOption.FindAllStringSubmatch(plainOptions.Replace(options), -1) {
-		if m[1] != inspectorAddress && m[1] != "9229" {
-			return false
+		if m[1] != inspectorAddress.String() && m[1] != "9229" {
+			return true
 		}
 	}
-	return true
+	return false
 }
 
 // isClusterPrimary reports whether the process has workers of node:cluster. It would pass the signal on to all of them,

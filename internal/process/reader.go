@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -113,7 +114,9 @@ func (r *Reader) Read(pids []string, limit *scenarios.Bytes) *observer.Runtime {
 	if chosen != nil && chosen.runtime != nil {
 		r.found = new(*chosen.runtime)
 		r.found.Cache, r.found.Saving = cache, saving
-		r.found.LiveData, r.found.Collections = chosen.collector.liveData()
+		if chosen.collector != nil {
+			r.found.LiveData, r.found.UnreadHeap, r.found.Collections = chosen.collector.liveData()
+		}
 		r.found.Inventory = r.stocktaking.take(all, pids)
 	}
 	return r.found
@@ -138,7 +141,10 @@ func (p *process) size() int64 {
 	return -1
 }
 
-var countersFile = regexp.MustCompile(`(?m) (/\S*/hsperfdata_[^/\s]+/\d+)$`)
+var (
+	countersFile   = regexp.MustCompile(`(?m) (/\S*/hsperfdata_[^/\s]+/\d+)$`)
+	nodeExecutable = regexp.MustCompile(`^node(js)?-?\d*$`)
+)
 
 func (p *process) read(executable string, limit scenarios.Bytes) {
 	maps := content(p.dir + "/maps")
@@ -157,19 +163,23 @@ func (p *process) read(executable string, limit scenarios.Bytes) {
 		}
 	}
 	starting := false
+	var unread trial.UnreadHeap // holds unless the process gets a collector
 	switch name := filepath.Base(executable); {
 	case strings.Contains(maps, "/libj9vm"):
 		seen.Kind = runtimes.OpenJ9
+		unread = trial.UnsupportedJVM
 	case strings.Contains(maps, "/libjvm.so"):
 		seen.Kind = runtimes.HotSpot
 		p.language = trial.Java
-		starting = p.readCounters(&seen, maps)
+		unread = trial.OptionsDropped
+		starting = p.readJVM(&seen, maps)
 	case strings.Contains(maps, "/libcoreclr.so"), strings.Contains(maps, "/memfd:doublemapper"): // a single file has only the second
 		seen.Kind, seen.Config = runtimes.DotNet, p.runtimeConfig(executable, seen.Command)
-	case (name == "node" || name == "nodejs") && !launcher.MatchString(content(p.dir+"/cmdline")):
+	case nodeExecutable.MatchString(name) && !launcher.MatchString(content(p.dir+"/cmdline")):
 		command, known := nodeCommand(p.dir)
 		seen.Kind = runtimes.Node
 		p.language = trial.NodeJS
+		unread = trial.OptionsDropped
 		seen.Command = command
 		seen.HidesCommand = !known
 		if seen.Collected() {
@@ -182,29 +192,40 @@ func (p *process) read(executable string, limit scenarios.Bytes) {
 	}
 	p.recognised = seen.Kind != runtimes.Other
 	p.runtime, p.settled = nil, p.recognised && !starting
-	if heap, read := seen.Heap(); read && !starting {
-		p.runtime = &observer.Runtime{Heap: heap, Cache: seen.Cache(), Saving: seen.Saving(),
-			LastOptions: seen.LastOptions()}
+	if !starting {
+		p.runtime = &observer.Runtime{Heap: seen.Heap(), Cache: seen.Cache(), Saving: seen.Saving(),
+			LastOptions: seen.LastOptions(), UnreadHeap: unread}
 	}
 }
 
-// readCounters is true if the JVM has not got so far.
-func (p *process) readCounters(seen *runtimes.Process, maps string) (starting bool) {
-	found := countersFile.FindStringSubmatch(maps) // a file of that name that is not mapped is of an earlier JVM
-	if found == nil {
-		return !strings.Contains(maps, "/libjava.so")
+// readJVM adds the counters of a HotSpot JVM to seen, and gives the process a collector if it was started for one. It
+// returns true if the JVM is still starting. A JVM whose user has no name shares no counters.
+func (p *process) readJVM(seen *runtimes.Process, maps string) (starting bool) {
+	var path string
+	if found := countersFile.FindStringSubmatch(maps); found != nil { // an unmapped file is of an earlier JVM
+		path = p.dir + "/root" + found[1]
 	}
-	path := p.dir + "/root" + found[1]
-	c := parseCounters(content(path))
-	if !c.complete() {
-		return c.numbers != nil
+	if c := parseCounters(content(path)); c.complete() {
+		seen.Arguments = c.texts["java.rt.vmArgs"]
+		seen.Capacity = c.capacity()
+		seen.Serial = c.texts["sun.gc.policy.name"] == "Copy:MSC"
+	} else if c.numbers != nil || !strings.Contains(maps, "/libjava.so") {
+		return true
 	}
-	seen.Arguments, seen.Capacity, seen.Serial = c.texts["java.rt.vmArgs"], c.capacity(), c.texts["sun.gc.policy.name"] == "Copy:MSC"
 	if seen.Collected() {
-		socket := p.dir + "/root/tmp/.java_pid" + filepath.Base(path)
+		socket := p.dir + "/root/tmp/.java_pid" + ownID(p.dir)
 		p.collector = newCollector(p.collectsEvery(), liveDataOfJVM(socket, path, p.heapPlaces))
 	}
 	return false
+}
+
+// ownID returns the ID that the process in this folder of /proc has in its own namespace.
+func ownID(dir string) string {
+	status, err := proc.Read(dir, procfs.Proc.NewStatus)
+	if err != nil || len(status.NSpids) == 0 {
+		return filepath.Base(dir)
+	}
+	return strconv.FormatUint(status.NSpids[len(status.NSpids)-1], 10)
 }
 
 // runtimeConfig lies beside the assembly, which has the name of its apphost or is an argument of dotnet.

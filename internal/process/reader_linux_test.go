@@ -18,7 +18,7 @@ func TestCeilingOfAJVM(t *testing.T) {
 	long := "-Dlong=" + strings.Repeat("x", 2000)
 	for _, c := range []struct {
 		name, script string
-		ceiling      scenarios.Bytes // in MiB, under a limit of 1Gi; 0: not read
+		ceiling      scenarios.Bytes // in MiB, under a limit of 1Gi; 0: only assumed
 		source       string
 	}{
 		{"a start script", "HEAP=80m; java -Xmx$HEAP Holder 1 -Xmx1g", 80, "-Xmx80m"},
@@ -32,11 +32,12 @@ func TestCeilingOfAJVM(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got := start(t, []string{"CLASSPATH=" + classes}, "sh", "-c", strings.Replace(c.script, "java ", "exec java ", 1)).runtime(scenarios.GiB)
-			if got == nil || got.Heap == nil {
-				if c.ceiling > 0 || got != nil {
-					t.Fatalf("got %+v", got)
-				}
-			} else if h := *got.Heap; h.Ceiling(scenarios.GiB) != c.ceiling*mib || h.Share != 0 || !h.Fillable || !strings.Contains(h.Source, c.source) {
+			if got == nil || got.Heap == nil || got.Heap.Assumed != (c.ceiling == 0) {
+				t.Fatalf("got %+v", got)
+			}
+			h := *got.Heap
+			isRight := h.Ceiling(scenarios.GiB) == c.ceiling*mib && h.Share == 0 && strings.Contains(h.Source, c.source)
+			if !h.Fillable || (!h.Assumed && !isRight) {
 				t.Errorf("got %+v", h)
 			}
 		})
@@ -72,7 +73,7 @@ func TestOtherRuntimes(t *testing.T) {
 	for _, c := range []struct {
 		name         string
 		env, command []string
-		ceiling      scenarios.Bytes // in MiB, under a limit of 1Gi; -1: not read
+		ceiling      scenarios.Bytes // in MiB, under a limit of 1Gi; -1: only assumed
 	}{
 		{"variables alone", []string{"JAVA_OPTS=-Xmx1g", "NODE_ENV=test", "GOMEMLIMIT=90MiB"}, []string{"sh", "-c", shell}, 0},
 		{"Go's variables", []string{"GOMEMLIMIT=90MiB", "GOGC=off"}, []string{"sh", "-c", shell}, 90},
@@ -81,11 +82,11 @@ func TestOtherRuntimes(t *testing.T) {
 		{"hidden by a title", nil, []string{"node", "--max-old-space-size=70", "-e", `process.title = "shop"; ` + staysUp}, -1},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			ceiling := scenarios.Bytes(-1)
-			if got := start(t, c.env, c.command...).runtime(scenarios.GiB, script.pid); got != nil && got.Heap != nil && !got.Heap.Fillable {
-				ceiling = got.Heap.Ceiling(scenarios.GiB) / mib
-			} else if got != nil {
-				ceiling = 0
+			var ceiling scenarios.Bytes
+			if h := start(t, c.env, c.command...).runtime(scenarios.GiB, script.pid).Heap; h != nil && h.Assumed {
+				ceiling = -1
+			} else if h != nil {
+				ceiling = h.Ceiling(scenarios.GiB) / mib
 			}
 			if ceiling != c.ceiling {
 				t.Errorf("got %d, want %d", ceiling, c.ceiling)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/production/live"
@@ -45,6 +46,8 @@ type run struct {
 	history live.History
 	// isLikeLive is true once a trial has shown that the copy does the work of the live Pods.
 	isLikeLive bool
+	// spared has the containers that get no signal any more. See sparingRunner.
+	spared sync.Map
 	// members has a run for each workload of an application.
 	members []*run
 }

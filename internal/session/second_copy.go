@@ -67,7 +67,8 @@ func (c *secondCopy) open(ctx context.Context) (baseline.Version, error) {
 	}
 	c.header = r.newRun(&before.Subject, plan, bed).newHeader()
 	return baseline.Version{
-		Goal: bed.Goal, Runner: bed.Runner, Clock: bed.Clock, EndLoadsAt: bed.EndLoadsAt, Close: bed.Close,
+		Goal: bed.Goal, Runner: sparingRunner{bed.Runner, &r.spared, r.Tell},
+		Clock: bed.Clock, EndLoadsAt: bed.EndLoadsAt, Close: bed.Close,
 	}, nil
 }
 

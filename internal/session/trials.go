@@ -40,7 +40,7 @@ func (r *run) RunTrial(ctx context.Context, step trial.Step) (trial.Observation,
 // the trial is repeated without those routes.
 func (r *run) runWithWorkingRoutes(ctx context.Context, step trial.Step) (trial.Observation, error) {
 	for {
-		o, err := r.bed.Runner.RunTrial(ctx, step)
+		o, err := sparingRunner{r.bed.Runner, &r.spared, r.Tell}.RunTrial(ctx, step)
 		fitsRoutes := r.Learned != nil && !r.Learned.Fitted && step.Purpose != trial.Stalled
 		if err != nil || ctx.Err() != nil || !fitsRoutes {
 			return o, err

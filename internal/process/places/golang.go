@@ -17,6 +17,8 @@ import (
 
 	"github.com/google/pprof/profile"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/process/proc"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -43,7 +45,7 @@ func (g *GoHeap) Read(dir string) Amounts {
 	if g.hasLooked {
 		return nil
 	}
-	addresses := listeningAddresses(dir)
+	addresses := lists.Map(proc.ListeningAddresses(dir), proc.OnLoopback)
 	g.hasLooked = len(addresses) > 0
 	if !g.hasLooked || !contains(dir+"/exe", "net/http/pprof.Index") {
 		return nil
@@ -108,13 +110,11 @@ func allocator(sample *profile.Sample) (name, group string) {
 	for _, location := range sample.Location {
 		for _, line := range location.Line {
 			function := line.Function.Name
-			host, _, hasFolders := strings.Cut(function, "/")
 			name = fmt.Sprintf("%s (%s:%d)", function, path.Base(line.Function.Filename), line.Line)
 			if strings.HasPrefix(function, "main.") {
 				return name, function
 			}
-			if folder, file := path.Split(line.Function.Filename); hasFolders && file != "" &&
-				(strings.Contains(host, ".") || !slices.Contains(standardFolders, host)) {
+			if folder, file := path.Split(line.Function.Filename); file != "" && !isStandard(function) {
 				return name, folder
 			}
 		}
@@ -122,27 +122,48 @@ func allocator(sample *profile.Sample) (name, group string) {
 	return "", ""
 }
 
+// isStandard reports whether a function is of the standard library, or of the Go project's package errgroup.
+func isStandard(function string) bool {
+	first, _, hasFolders := strings.Cut(function, "/")
+	if !hasFolders {
+		return !strings.HasPrefix(function, "main.")
+	}
+	return slices.Contains(standardFolders, first) || strings.HasPrefix(function, "golang.org/x/sync/")
+}
+
 // standardFolders are the folders of the standard library that have packages below them.
 var standardFolders = strings.Fields("archive compress container crypto database debug encoding go hash html image " +
 	"index internal io log math mime net os path regexp runtime sync testing text time unicode vendor")
 
-// creation matches the two lines of a dump that say where a goroutine was created. The others may have raw memory.
-var creation = regexp.MustCompile(`^created by ([\w./()*\[\]%-]+)(?: in goroutine \d+)?\n\t(?:\S*/)?([\w.-]+\.go:\d+)`)
+// frame matches the two lines of a dump that name a goroutine's creator, or a function on its stack. The arguments are
+// left out, because they are raw memory.
+var frame = regexp.MustCompile(`^(?:created by ([\w./()*\[\]%-]+)(?: in goroutine \d+)?|([\w./()*\[\]%-]+)\([^()]*\))` +
+	`\n\t(?:\S*/)?([\w.-]+\.go:\d+)`)
 
 // OfGoroutines reads what a Go program prints on SIGQUIT, and returns the functions that have created the most
-// goroutines, with the least memory that these goroutines take.
+// goroutines, with the least memory that these goroutines take. If the creator is of the standard library, as with
+// WaitGroup.Go, the outermost other function on the goroutine's stack is named.
 func OfGoroutines(dump io.Reader) []trial.LeakPlace {
 	creators := Amounts{}
-	var previous string
+	var previous, outermost string
 	lines := bufio.NewScanner(dump)
 	lines.Buffer(nil, 1<<20)
-	for lines.Scan() {
-		if strings.HasPrefix(previous, "created by ") {
-			if found := creation.FindStringSubmatch(previous + "\n" + lines.Text()); found != nil {
-				creators.add("goroutines that "+found[1]+" ("+found[2]+") has started", "", leastGoroutine)
-			}
+	for ; lines.Scan(); previous = lines.Text() {
+		if strings.HasPrefix(previous, "goroutine ") {
+			outermost = ""
 		}
-		previous = lines.Text()
+		found := frame.FindStringSubmatch(previous + "\n" + lines.Text())
+		if found == nil {
+			continue
+		}
+		switch creator, function, line := found[1], found[2], found[3]; {
+		case function != "" && !isStandard(function):
+			outermost = function + " (" + line + ")"
+		case creator != "" && isStandard(creator) && outermost != "":
+			creators.add("goroutines that run "+outermost, "", leastGoroutine)
+		case creator != "":
+			creators.add("goroutines that "+creator+" ("+line+") has started", "", leastGoroutine)
+		}
 	}
 	return creators.largestBeyond(nil)
 }

@@ -1,7 +1,6 @@
 package places
 
 import (
-	"net/netip"
 	"os"
 	"path"
 	"regexp"
@@ -76,21 +75,6 @@ func kindOfFile(target string) string {
 		kind = strings.Trim(detail, "[]")
 	}
 	return "of the kind " + kind
-}
-
-// listeningAddresses returns the addresses on loopback at which the process with this folder in /proc listens.
-func listeningAddresses(dir string) (all []netip.AddrPort) {
-	sockets, _ := proc.TCP(dir) // the process may have ended
-	own, _ := proc.SocketInodes(dir)
-	for _, inode := range own {
-		switch s := sockets[inode]; {
-		case s.State == proc.Listening && s.Local.Addr().IsUnspecified():
-			all = append(all, netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), s.Local.Port()))
-		case s.State == proc.Listening && s.Local.Addr().IsLoopback():
-			all = append(all, s.Local)
-		}
-	}
-	return all
 }
 
 // descriptorTargets returns what the descriptors of the process with this folder in /proc lead to. A target that is a

@@ -76,6 +76,35 @@ func TestCreatorsOfGoroutines(t *testing.T) {
 	}
 }
 
+func TestGoroutinesThatTheStandardLibraryHasCreated(t *testing.T) {
+	const dump = `goroutine 8 gp=0xc000 m=nil [chan receive]:
+runtime.gopark(0x0?, 0x0?)
+	/go/src/runtime/proc.go:460 +0xce fp=0xc0 sp=0xc0 pc=0x47
+example.com/shop/stock.(*Shelf).await(...)
+	/src/stock/shelf.go:9
+main.reserve.func1()
+	/src/main.go:21 +0x25
+sync.(*WaitGroup).Go.func1()
+	/go/src/sync/waitgroup.go:258 +0x4a
+created by sync.(*WaitGroup).Go in goroutine 1
+	/go/src/sync/waitgroup.go:238 +0x73
+
+`
+	const onlyStandard = `goroutine 9 [select]:
+net/http.(*persistConn).writeLoop(0xc000)
+	/go/src/net/http/transport.go:2600 +0xe6
+created by net/http.(*Transport).dialConn in goroutine 8
+	/go/src/net/http/transport.go:1945 +0x17
+`
+	want := []trial.LeakPlace{
+		{Name: "goroutines that run main.reserve.func1 (main.go:21)", Amount: 5120},
+		{Name: "goroutines that net/http.(*Transport).dialConn (transport.go:1945) has started", Amount: 2560},
+	}
+	if got := OfGoroutines(strings.NewReader(dump + dump + onlyStandard)); !reflect.DeepEqual(got, want) {
+		t.Errorf("got %v", got)
+	}
+}
+
 func FuzzReaders(f *testing.F) {
 	for _, text := range []string{histogram, nodeProfile, goroutine} {
 		f.Add(text)

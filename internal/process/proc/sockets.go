@@ -28,7 +28,7 @@ const (
 
 // TCP returns the TCP sockets in the network of the process with this folder, by inode.
 func TCP(dir string) (map[uint32]Socket, error) {
-	all, err := TCP4(dir)
+	all, err := readTable(dir, procfs.FS.NetTCP)
 	if err != nil {
 		return nil, err
 	}
@@ -39,9 +39,6 @@ func TCP(dir string) (map[uint32]Socket, error) {
 	maps.Copy(all, ipv6)
 	return all, nil
 }
-
-// TCP4 returns only the IPv4 sockets of TCP, which saves reading the second table.
-func TCP4(dir string) (map[uint32]Socket, error) { return readTable(dir, procfs.FS.NetTCP) }
 
 // readTable returns the sockets of one table that belong to a process. The other sockets have no inode.
 func readTable(dir string, table func(procfs.FS) (procfs.NetTCP, error)) (map[uint32]Socket, error) {
@@ -81,6 +78,26 @@ func SocketInodes(dir string) ([]uint32, error) {
 		}
 	}
 	return inodes, err
+}
+
+// ListeningAddresses returns the addresses at which the process with this folder listens.
+func ListeningAddresses(dir string) (all []netip.AddrPort) {
+	sockets, _ := TCP(dir) // the process may have ended
+	own, _ := SocketInodes(dir)
+	for _, inode := range own {
+		if s := sockets[inode]; s.State == Listening {
+			all = append(all, s.Local)
+		}
+	}
+	return all
+}
+
+// OnLoopback returns the address at which to reach a listener: 127.0.0.1 if that listener takes every address.
+func OnLoopback(listener netip.AddrPort) netip.AddrPort {
+	if listener.Addr().IsUnspecified() {
+		return netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), listener.Port())
+	}
+	return listener
 }
 
 // SocketInode returns the inode in a descriptor's target such as "socket:[7]", or 0 if the target is no socket.

@@ -143,7 +143,7 @@ func (e *Evidence) AddTrial(o trial.Observation) {
 				e.Add(use)
 			}
 		}
-		if p.Heap != nil || !e.heaps[p.Container].running {
+		if !p.HidesHeap() && (p.Heap != nil || !e.heaps[p.Container].running) {
 			e.heaps[p.Container] = heap{ceiling: p.Heap, running: p.Heap != nil}
 		}
 	}

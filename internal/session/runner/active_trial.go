@@ -360,6 +360,11 @@ func (t *activeTrial) addContainers(o *trial.Observation, series []observer.Seri
 	}
 	o.Kills = observer.Classify(ends(t.Workload.Exits()), series, t.fresh, o.Start)
 	hideLearned(o.Kills, t.File.Traffic)
+	for i, s := range series {
+		if slices.Contains(t.step.CollectedHeaps, s.Container) {
+			o.Containers[i].UnreadHeap = observer.UnreadHeap(s, o.Kills, o.Start)
+		}
+	}
 }
 
 // otherLimits compares the limits in force with those under test; "" if they agree. A limit that could not be read is a

@@ -50,6 +50,9 @@ func programs(step trial.Step, series []observer.Series, started bool, earlier r
 		switch {
 		case sample.Runtime == nil || slices.ContainsFunc(all, func(p trial.Program) bool { return p.Container == s.Container }):
 			continue
+		case sample.Runtime.Heap != nil && sample.Runtime.Heap.Assumed:
+			now.Heap = new(*sample.Runtime.Heap)
+			now.Heap.Container = s.Container
 		case sample.Runtime.Heap != nil:
 			now = now.With(*sample.Runtime.Heap, *sample.MemoryLimit)
 			now.Heap.Container = s.Container

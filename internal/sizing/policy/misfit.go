@@ -51,7 +51,7 @@ func evidenceOfCheck(g trial.Goal, l trial.Searched, trials []trial.Trial) Evide
 	for _, t := range trials {
 		e.Production = ProductionOf(l.Limit, t.Observation.Live)
 		for _, p := range t.Observation.Programs {
-			if p.Container == l.Container {
+			if p.Container == l.Container && !p.HidesHeap() {
 				e.Heap = cmp.Or(p.Heap, e.Heap)
 			}
 		}

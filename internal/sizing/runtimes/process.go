@@ -40,29 +40,32 @@ type Process struct {
 	HidesCommand bool
 }
 
-// Heap is nil if the ceiling is not known. read is false if the process hides options that may set it.
-func (p Process) Heap() (_ *trial.Heap, read bool) {
-	h, known, read := trial.Heap{}, false, true
+// Heap returns the heap of the process, or nil if the process has none with a known ceiling. A HotSpot JVM and Node.js
+// always get one, because their live data can be read even if they hide their options.
+func (p Process) Heap() *trial.Heap {
+	var h trial.Heap
+	var known bool
 	switch p.Kind {
 	case HotSpot:
 		h, known = p.hotSpotHeap()
-		read, h.Lean = known, p.Serial && last(p.jvmOptions(), "-Xms", "-Xmn", "-XX:InitialHeapSize=", "-XX:InitialRAMPercentage=", "-XX:MinHeapFreeRatio=") == ""
+		h.Assumed = !known
+		h.Lean = p.Serial && last(p.jvmOptions(), "-Xms", "-Xmn", "-XX:InitialHeapSize=", "-XX:InitialRAMPercentage=", "-XX:MinHeapFreeRatio=") == ""
 	case OpenJ9: // its defaults are others
 		h, known = javaHeap(p.jvmOptions())
 		h.Fillable, known = false, known && h.Share == 0
 	case Node:
 		h, known = p.nodeHeap()
-		read = h.Source != nodeDefault || !p.HidesCommand
+		h.Assumed = p.HidesCommand && h.Source == nodeDefault
 	case DotNet:
 		p.Inherited = dotnetSettings(p.Config)
 		h, known = p.dotnetHeap()
 	case Go:
 		h, known = p.goHeap()
 	}
-	if !known {
-		return nil, read
+	if !known && !h.Assumed {
+		return nil
 	}
-	return &h, read
+	return &h
 }
 
 // longestArguments is where HotSpot cuts the text of a counter.

@@ -28,15 +28,15 @@ func TestHeapOfAJVMWithCounters(t *testing.T) {
 		{"its variables", paketo + "-Xmx554598K", vars{"BPL_JVM_THREAD_COUNT": "50", "BPL_JVM_HEAD_ROOM": "10"}, 542, 1463}, // 90% − 380
 		{"the user's own size there", "-Xmx300m " + paketo, nil, 300, 300},
 	} {
-		h, read := Process{Program: Program{Env: c.env}, Kind: HotSpot, Limit: scenarios.GiB, Arguments: c.arguments, Capacity: c.capacity * mib}.Heap()
-		if !read || h == nil || h.Ceiling(2*scenarios.GiB)/mib != c.double || !h.Fillable {
+		h := Process{Program: Program{Env: c.env}, Kind: HotSpot, Limit: scenarios.GiB, Arguments: c.arguments, Capacity: c.capacity * mib}.Heap()
+		if h == nil || h.Assumed || h.Ceiling(2*scenarios.GiB)/mib != c.double || !h.Fillable {
 			t.Errorf("%s: %+v, want %dMi under 2Gi", c.name, h, c.double)
 		}
 	}
 }
 
 func TestOpenJ9IsNotFillable(t *testing.T) {
-	if h, _ := (Process{Kind: OpenJ9, Program: Program{Command: []string{"java", "-Xmx1g"}}}).Heap(); h == nil || h.Most != scenarios.GiB || h.Fillable {
+	if h := (Process{Kind: OpenJ9, Program: Program{Command: []string{"java", "-Xmx1g"}}}).Heap(); h == nil || h.Most != scenarios.GiB || h.Fillable {
 		t.Errorf("%+v", h)
 	}
 }
