@@ -63,11 +63,15 @@ func (l LaunchResult) TooLow() []PodCap {
 	return low
 }
 
-// Verdict returns Fail if something keeps the workload from carrying the launch, and else the Judgement of the load.
+// Verdict returns Fail if something keeps the workload from carrying the launch. It returns Inconclusive if the Pods
+// depend on a metric that the test can't know, and else the Judgement of the load.
 func (l LaunchResult) Verdict() Judgement {
-	addsTooFew := l.HPA != nil && l.HPA.Pods < l.Pods && len(l.HPA.Unknown) == 0
-	if addsTooFew || len(l.TooLow()) > 0 {
+	addsTooFew := l.HPA != nil && l.HPA.Pods < l.Pods
+	switch {
+	case len(l.TooLow()) > 0, addsTooFew && len(l.HPA.Unknown) == 0:
 		return Fail
+	case addsTooFew && l.Judgement == Pass:
+		return Inconclusive
 	}
 	return l.Judgement
 }
