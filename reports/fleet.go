@@ -95,6 +95,8 @@ type FleetRow struct {
 	Simulated bool `json:"simulated"`
 	// Learned: the user has no scenario file for it, so the run has tried to learn its traffic.
 	Learned bool `json:"learned,omitempty"`
+	// NotDue is true if a workload is left out on purpose: its owners have it skipped, or it is never tested in bulk.
+	NotDue bool `json:"not_due,omitempty"`
 	// Lacks is that of its own result.
 	Lacks trial.Lack `json:"lacks,omitempty"`
 	// NeedsSpareCPU is true if a confirmed CPU request was computed, and not tested as on a full node.
@@ -224,12 +226,13 @@ func (f Fleet) Count(state FleetState) int {
 	return lists.Count(f.Rows, func(r FleetRow) bool { return r.State == state })
 }
 
-// Judgement is Pass if every workload with real traffic passed, and there was one.
+// Judgement is Pass if every workload that was due has passed, and there was one.
 func (f Fleet) Judgement() trial.Judgement {
+	due := lists.Count(f.Rows, func(r FleetRow) bool { return !r.NotDue })
 	switch passed := f.Count(FleetPassed); {
 	case f.Count(FleetFailed) > 0:
 		return trial.Fail
-	case passed > 0 && passed+f.Count(FleetNotTested) == len(f.Rows):
+	case passed > 0 && passed == due:
 		return trial.Pass
 	}
 	return trial.Inconclusive

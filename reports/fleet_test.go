@@ -36,6 +36,15 @@ func fixtureFleet() Fleet {
 	return f
 }
 
+func TestAFleetPassesOnlyIfEachDueWorkloadDoes(t *testing.T) {
+	for notDue, want := range map[bool]trial.Judgement{true: trial.Pass, false: trial.Inconclusive} {
+		f := Fleet{Rows: []FleetRow{{State: FleetPassed}, {State: FleetNotTested, NotDue: notDue}}}
+		if got := f.Judgement(); got != want {
+			t.Errorf("%+v gives %s, want %s", f.Rows, got, want)
+		}
+	}
+}
+
 func fleetFormats() map[string]func(io.Writer, Fleet) error {
 	return map[string]func(io.Writer, Fleet) error{"json": FleetJSON, "md": FleetMarkdown, "html": FleetHTML,
 		"txt": func(w io.Writer, f Fleet) error { return FleetText(w, f, nil) }}

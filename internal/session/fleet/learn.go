@@ -110,6 +110,7 @@ func (r *batch) learn(ctx context.Context, m *member, config session.Config, ref
 	alone += config.GivenFlags()
 	if refusal != "" {
 		m.row.Why = refusal + ". Test it alone: " + alone
+		m.row.NotDue = true
 		return
 	}
 	prepared, err := prepareSearch(ctx, config)

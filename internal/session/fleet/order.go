@@ -57,6 +57,7 @@ func (r *batch) survey(ctx context.Context, client *kubernetes.Client) error {
 		row := &r.members[i].row
 		if row.Values = proposals[m.id()]; r.members[i].isSkipped() {
 			row.State, row.Why = reports.FleetNotTested, row.Values.Missing
+			row.NotDue = true
 		}
 	}
 	sortByWaste(r.members, ranked.Reading.Workloads)

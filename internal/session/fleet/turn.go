@@ -161,6 +161,7 @@ func conclude(row *reports.FleetRow, result *session.Result, err error, cut, sto
 	switch {
 	case errors.Is(err, owners.ErrSkipped):
 		row.State, row.Why = reports.FleetNotTested, err.Error()
+		row.NotDue = true
 	case restored && stopped && (result == nil || result.Judgement == trial.Inconclusive):
 		row.State, row.Why = reports.FleetWaiting, "the run ended before its trials did"
 	case restored && short && result.Judgement == trial.Inconclusive:

@@ -197,8 +197,8 @@ func (s site) tuneShop(t *testing.T) reports.Fleet {
 	code, printed := s.run(t, append([]string{"tune", "load-tests", "-l", "team=shop", "-n", s.ns, "--max-time", "30m", "--yes"}, s.swiftly(t)...)...)
 	t.Log(printed)
 	f, rows := s.fleet(t)
-	if want := []string{"cart passed", "web passed", "api passed", "mail not_tested"}; code != 0 || !slices.Equal(rows, want) {
-		t.Fatalf("code %d and %q, want 0 and %q", code, rows, want)
+	if want := []string{"cart passed", "web passed", "api passed", "mail not_tested"}; code != 3 || !slices.Equal(rows, want) {
+		t.Fatalf("code %d and %q, want 3 and %q", code, rows, want)
 	}
 	for _, row := range f.Rows {
 		if c := row.Containers[0]; c.UsedMemory == nil || c.VPAMemory == nil || row.Spare == nil || (row.Saving != nil) != row.Done {
