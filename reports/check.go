@@ -24,6 +24,9 @@ var checked = map[trial.Judgement]string{
 
 // finding is like "regression: p99 response time 18% worse … (trials 1–4)".
 func finding(f baseline.Finding) string {
+	if len(f.Trials) == 0 {
+		return fmt.Sprintf("%s: %s", f.Rule, clean(f.Text))
+	}
 	return fmt.Sprintf("%s: %s (%s)", f.Rule, clean(f.Text), trialsText(f.Trials))
 }
 

@@ -151,6 +151,8 @@ func afterCheck(r Run) []document.Step {
 	switch {
 	case changeOf(r).Diff != "":
 		return []document.Step{writeBackStep(r, "writes the values with which this version has passed")}
+	case c.FailsBy(baseline.WeakerTest):
+		return advice("undo that in the scenario file, or have a maintainer accept the weaker test")
 	case c.FailsBy(baseline.Growth):
 		return advice("fix the leak, because no limit does; " +
 			"if it is a cache that fills more slowly than the test could show, set check.accepted_growth")

@@ -99,11 +99,12 @@ func TestCheckComparesWithTheVersionBefore(t *testing.T) {
 	}{
 		"the baseline fits, nothing changed":       {good, same, baseline, 0, false, "nothing got worse"},
 		"no baseline, nothing changed":             {good, same, "none.json", 0, true, "nothing got worse"},
-		"the tested file itself":                   {good, good, "none.json", 0, false, "it was not compared"},
+		"the tested file itself":                   {good, good, "none.json", 3, false, "leads to the tested version"},
 		"no baseline, worse":                       {slow, good, "none.json", 0, true, "1.7 ms  +30.8% worse"},
 		"the baseline says worse, and so it is":    {strict, good, baseline, 1, true, "1.7 ms  +30.8% worse"},
 		"the baseline says worse, but both are so": {slow, asSlow, baseline, 0, true, "nothing got worse"},
-		"another load":                             {other, good, baseline, 0, true, "base version in scenarios;"},
+		"another load":                             {good, other, "none.json", 0, true, "base version in scenarios;"},
+		"a lower load":                             {other, good, baseline, 1, true, "weakens its own test"},
 		"no such file":                             {good, "none.yaml", baseline, 2, false, "--before: scenario file: open none.yaml"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -73,23 +73,30 @@ func (r *Reader) ReadBefore(ctx context.Context, path string, images []string, n
 		b.ChangedKeys = changedKeys(text, now.Text)
 	}
 	if len(b.ChangedKeys) > 0 {
-		b.Terms = baseline.NewTerms(r.goalOf(now.Path, text), r.goalOf(now.Path, now.Text))
+		// The other checkout may lack the recorded values, and this one may lack a file that the change has removed.
+		was := r.scenarioFileOf(text, now.Path, file)
+		is := r.scenarioFileOf(now.Text, now.Path)
+		b.Terms = baseline.NewTerms(trial.NewGoal(was), trial.NewGoal(is))
+		b.Weakened = baseline.Weakenings(was, is)
 	}
 	return b, nil
 }
 
-// goalOf returns the load and the SLOs of the scenario file with this text, without any flags. The goal is empty if
-// the text can't be read.
-func (r *Reader) goalOf(path string, text []byte) trial.Goal {
-	file, err := Files{LookupEnv: r.LookupEnv, Warn: func(string) {}, Lenient: true}.Parse(path, text)
-	if err != nil {
-		return trial.Goal{}
+// scenarioFileOf returns the scenario file with this text, without any flags, as it reads at the first path that
+// works. The result is empty if the text can't be read at any path.
+func (r *Reader) scenarioFileOf(text []byte, paths ...string) scenarios.File {
+	for _, path := range paths {
+		file, err := Files{LookupEnv: r.LookupEnv, Warn: func(string) {}, Lenient: true}.Parse(path, text)
+		if err != nil {
+			continue
+		}
+		s := Subject{File: file}
+		if r.Next != nil {
+			s.DropGuessedLatency()
+		}
+		return s.File
 	}
-	s := Subject{File: file}
-	if r.Next != nil {
-		s.DropGuessedLatency()
-	}
-	return trial.NewGoal(s.File)
+	return scenarios.File{}
 }
 
 // inCheckout returns where another checkout has the file at path, or "" if that checkout lacks it.
@@ -164,6 +171,7 @@ func (r *Reader) releaseBefore(ctx context.Context, checkout string, images []st
 			b.WhyNotBranch)
 	}
 	b.Name = DeployedVersion
+	b.CannotRun = checkout != "" && slices.Contains(given.Manifests, "") // the change adds the service
 	b.Config = r.Config
 	b.Config.Cluster.Next = r.Next.AsDeployed()
 	return b

@@ -1,6 +1,7 @@
 package baseline
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/lists"
@@ -62,6 +63,15 @@ func (g Goal) changeFacts(trials []trial.Trial) *ChangeFacts {
 		facts.MemoryBefore = scenarios.Bytes(policy.UsedIn(g.Goal, before, *t.Verdict.Culprit))
 	}
 	return &facts
+}
+
+// whyNotCompared returns a doubt if a comparison was due, and no version before has been measured.
+func (v VersionBefore) whyNotCompared() string {
+	why := cmp.Or(v.WhyNotBranch, v.WhyAlone)
+	if why == "" || v.CannotRun || len(v.Trials) > 0 {
+		return ""
+	}
+	return "the base version was not tested: " + why
 }
 
 // judgesChange reports whether the check is that of a release, or has a version before.

@@ -3,6 +3,7 @@
 package baseline
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -74,6 +75,9 @@ func isKind[K Kind](g Goal) bool {
 // Conclude gives the verdict of a check. If stopped says why the trials ended early, the check can fail but not pass.
 func Conclude(g Goal, trials []trial.Trial, stopped error) Check {
 	c, doubt := g.assess(trials, stopped)
+	c.Findings = append(c.Findings, g.Versus.Weakened...) // only now, so that a weaker test still runs to its end
+	c.sortFindings()
+	doubt = cmp.Or(doubt, g.Versus.whyNotCompared())
 	switch {
 	case c.hasError():
 		c.Judgement = trial.Fail

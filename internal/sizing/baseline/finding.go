@@ -11,11 +11,12 @@ import (
 type Rule string
 
 const (
-	Failed     Rule = "failed"     // an SLO missed, a kill
-	Regression Rule = "regression" // worse than the baseline, beyond the noise
-	Growth     Rule = "growth"     // through a soak; an error if it is a new leak; see also Check.Filling
-	TooLarge   Rule = "too-large"  // more than twice what was used
-	TooSmall   Rule = "too-small"  // a release needs more than a request or a limit
+	Failed     Rule = "failed"      // an SLO missed, a kill
+	Regression Rule = "regression"  // worse than the baseline, beyond the noise
+	Growth     Rule = "growth"      // through a soak; an error if it is a new leak; see also Check.Filling
+	TooLarge   Rule = "too-large"   // more than twice what was used
+	TooSmall   Rule = "too-small"   // a release needs more than a request or a limit
+	WeakerTest Rule = "weaker-test" // the change has weakened its own scenario file
 )
 
 // Finding fails the check if Error is true.
@@ -34,6 +35,8 @@ type Finding struct {
 	// OnlyLimit: of a request and its limit, only the limit is too large. That costs nothing, and tune recommends
 	// such limits.
 	OnlyLimit bool `json:"only_limit,omitempty"`
+	// Key is the key of the scenario file by which the test is weaker. It is absent for any other rule.
+	Key string `json:"scenario_key,omitempty"`
 	// Shared is true if the version before has the same risk.
 	Shared bool `json:"shared_with_version_before,omitempty"`
 }
@@ -73,7 +76,7 @@ func (c *Check) sortFindings() {
 	slices.SortStableFunc(c.Findings, func(a, b Finding) int { return rank(a) - rank(b) })
 }
 
-var errorOrder = []Rule{Growth, Failed, TooSmall, Regression, TooLarge}
+var errorOrder = []Rule{Growth, Failed, TooSmall, Regression, TooLarge, WeakerTest}
 
 // hasError reports whether a finding fails the check.
 func (c Check) hasError() bool { return len(c.Findings) > 0 && c.Findings[0].Error }
@@ -100,7 +103,7 @@ func (c Check) NeedsHigherValues(trials []trial.Trial) bool {
 func (c Check) LacksOnlyCPU(trial.Goal, []trial.Trial) bool {
 	return !slices.ContainsFunc(c.Findings, func(f Finding) bool {
 		isOfCPU := f.Rule == TooSmall && f.Resource == trial.CPU
-		return f.Error && f.Rule != Regression && !isOfCPU
+		return f.Error && f.Rule != Regression && f.Rule != WeakerTest && !isOfCPU
 	})
 }
 

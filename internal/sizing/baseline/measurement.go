@@ -19,6 +19,10 @@ type VersionBefore struct {
 	Name  string
 	Stage Stage
 	Terms
+	// Weakened has the findings on what the change has taken from the test of that version.
+	Weakened []Finding
+	// CannotRun is true if the version does not exist, or has served nothing. No comparison is due then.
+	CannotRun bool
 	// WhyAlone, WhyNotBranch and ChangedKeys are those of ChangeFacts.
 	WhyAlone, WhyNotBranch string
 	ChangedKeys            []string
@@ -258,6 +262,7 @@ func (m *Measurement) dropIfBroken() bool {
 	all := m.Versus.Trials
 	isBroken := !slices.ContainsFunc(all, func(t trial.Trial) bool { return !servedNothing(t) })
 	if isBroken {
+		m.Versus.CannotRun = true
 		m.giveUp(fmt.Errorf("it did not work: %s", all[len(all)-1].Verdict.Why))
 	}
 	return isBroken

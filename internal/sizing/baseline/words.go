@@ -29,6 +29,8 @@ func (c Check) Headline(trials []trial.Trial) string {
 		return "This version leaks memory"
 	case c.FailsBy(Regression):
 		return capitalized(c.ClearChange())
+	case c.FailsBy(WeakerTest):
+		return "This change weakens its own test"
 	case c.NeedsHigherValues(trials):
 		verdict = "does not fit its requests and limits"
 	case c.FailsBy(Failed):
