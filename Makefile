@@ -49,9 +49,9 @@ test: ## Everyday: the tests that need only Go and Git, in about four minutes wi
 integration: ## Everyday: the tests that need a cluster or other programs; as root it installs them
 	@GO='$(GO)' test/all.sh integration $(PACKAGES)
 
-# The scripts in internal/ci are parts of one, without a first line of their own.
+# kind.sh has no first line of its own. The tests of internal/ci check the scripts of its templates.
 SCRIPTS = .ci/run $(shell git ls-files '*.sh' ':!test/oracle/services' ':!test/oracle/envelope' ':!internal/ci')
-SCRIPT_PARTS = $(shell git ls-files 'internal/ci/*.sh' ':!internal/ci/check.sh' ':!internal/ci/install_release.sh')
+SCRIPT_PARTS = internal/ci/kind.sh
 
 lint: ## Everyday: the linters of each language, and the rules on imports and links
 	@files=$$(gofmt -l $$($(GO) list -f '{{.Dir}}' ./...)); \

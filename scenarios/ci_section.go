@@ -18,7 +18,7 @@ type CI struct {
 	Paths []string
 }
 
-// folderShape has no wildcard and no space, because the job reads ci.paths with a shell.
+// folderShape has no wildcard and no space, because the job takes each entry for the name of a folder.
 var folderShape = regexp.MustCompile(`^[\w.@+-][\w.@+/-]*$`)
 
 // ciField returns the section "ci" of a scenario file.

@@ -27,7 +27,7 @@ type File struct {
 	Tuning      Tuning `json:"tuning"`
 	// Job is nil for a service. With it there are no traffic, scenarios and SLOs.
 	Job *Job `json:"job,omitempty"`
-	// CI is for the pipeline that "plimsoll init --ci" writes. No run reads it.
+	// CI is for the pipeline that "plimsoll init --ci" writes. No trial reads it.
 	CI CI `json:"-" msgpack:"-"`
 }
 

@@ -4,16 +4,11 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops"
-	"github.com/plimsoll/plimsoll/internal/display/shell"
-	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/fleet"
 )
 
@@ -80,27 +75,7 @@ func (a *app) applyTo(c *cobra.Command, to gitops.Config, results fleet.Results)
 	if len(results.Reports)+len(results.Untested) == 0 {
 		a.notice("Nothing to change: no workload gets new values.")
 	}
-	to.BindCommand = bindCommand(c)
+	to.BindCommand = a.typed.Bind()
 	to.LookupEnv, to.Out, to.Say = a.lookupEnv, a.Out, a.notice
 	return gitops.Apply(c.Context(), to, results.Reports, results.Untested...)
-}
-
-// bindCommand returns the command that the user has typed, with --bind. It leaves out what may be secret.
-func bindCommand(c *cobra.Command) string {
-	words := append([]string{"plimsoll", "apply"}, lists.Map(c.Flags().Args(), shell.Word)...)
-	flags := typedLine(c).Flags
-	for _, name := range slices.Sorted(maps.Keys(flags)) {
-		for _, value := range flags[name] {
-			switch key, _, _ := strings.Cut(value, "="); {
-			case slices.Contains([]string{"bind", "dry-run", "token", "password", "server"}, name):
-			case name == "set" || name == "set-string":
-				words = append(words, "--"+name, shell.Word(key)+"=VALUE")
-			case c.Flags().Lookup(name).Value.Type() != "bool":
-				words = append(words, "--"+name, shell.Word(value))
-			case value == "true":
-				words = append(words, "--"+name)
-			}
-		}
-	}
-	return strings.Join(append(words, "--bind"), " ")
 }

@@ -16,7 +16,7 @@ func TestThePrintedCommandBindsTheFolder(t *testing.T) {
 	commitAll(t, "deploy")
 	apply := []string{"apply", "scan.json", "--to", "deploy", "--allow", "untested,age"}
 	got := plimsoll(t, nil, append(apply, "--dry-run", "--set", "password=hunter2")...)
-	if !strings.Contains(got.Err, "--set password=VALUE --to deploy --bind") || strings.Contains(got.Err, "hunter2") {
+	if !strings.Contains(got.Err, " --set password=VALUE --bind") || strings.Contains(got.Err, "hunter2") {
 		t.Errorf("want the command without the value of --set: %+v", got)
 	}
 	got = plimsoll(t, nil, append(apply, "--dry-run")...)

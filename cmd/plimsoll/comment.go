@@ -11,9 +11,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/input"
 )
 
-// noResult is the comment if the check wrote none.
-const noResult = "## The load test did not finish\n\nThe log of the job says why."
-
 func (a *app) commentCommand() *cobra.Command {
 	var key string
 	var onlyUpdate bool
@@ -31,16 +28,12 @@ It needs GITHUB_TOKEN (permission pull-requests: write) or GITLAB_TOKEN (a proje
 		RunE: func(c *cobra.Command, args []string) error {
 			text, err := input.ReadText(args[0], a.In, input.MaxSmallFile)
 			if errors.Is(err, fs.ErrNotExist) {
-				text, err = []byte(noResult), nil
+				text, err = []byte(ci.NoResult), nil
 			}
 			if err != nil {
 				return usage(err)
 			}
-			write := ci.Comment
-			if onlyUpdate {
-				write = ci.UpdateComment
-			}
-			err = write(c.Context(), a.lookupEnv, key, string(text))
+			err = ci.Comment(c.Context(), a.lookupEnv, key, string(text), !onlyUpdate)
 			if errors.Is(err, ci.ErrNoChange) {
 				return usage(fmt.Errorf("comment: %w", err))
 			}

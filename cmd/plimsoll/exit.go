@@ -19,6 +19,9 @@ const (
 	exitNotRestored exitCode = 4 // restore not confirmed; overrides all others
 )
 
+// Error lets a command end with the code of another program, which has said why. It prints nothing.
+func (exitCode) Error() string { return "" }
+
 // verdict ends a command whose output has said why it did not pass. As an error it prints nothing.
 type verdict trial.Judgement
 
@@ -37,6 +40,9 @@ func usage(err error) error { return fault.BadInput(err) }
 
 // codeOf is the one place where an exit code is chosen.
 func codeOf(err error) exitCode {
+	if code, isGiven := errors.AsType[exitCode](err); isGiven {
+		return code
+	}
 	v, isJudged := errors.AsType[verdict](err)
 	switch kind := fault.KindOf(err); {
 	case err == nil:

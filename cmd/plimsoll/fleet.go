@@ -73,6 +73,7 @@ func (a *app) fleetFormats() map[string]func(io.Writer, reports.Fleet) error {
 func (a *app) runFleet(o *sessionOptions, each *session.Config, run func(event.Listener) (*fleet.Result, error)) error {
 	each.Reports, each.Version, each.LookupEnv = a.reports(), version(), a.lookupEnv
 	each.Prompt = a.prompt
+	each.Typed = a.typed
 	view := a.newView(&o.servers)
 	each.OnReply = view.replies()
 	result, err := run(event.All(o.servers.Listen, view.listen))

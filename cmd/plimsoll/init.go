@@ -16,6 +16,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/arguments"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
+	"github.com/plimsoll/plimsoll/internal/session/pipeline"
 	"github.com/plimsoll/plimsoll/internal/session/release"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/store/savefile"
@@ -23,11 +24,11 @@ import (
 )
 
 func (a *app) initCommand() *cobra.Command {
-	var out, host, installFrom, worker string
-	var stage stageOptions
+	var out, worker string
+	var stage pipeline.Options
 	var from recordedOptions
 	kubectl := kubernetes.Flags()
-	var job, weekly bool
+	var job bool
 	config := session.Config{Cluster: cluster.Config{Kubectl: kubectl}}
 	c := &cobra.Command{
 		Use:   "init deploy/NAME | MANIFESTS | URL | -- COMMAND [ARGUMENT ...] | --ci github|gitlab [MANIFESTS] [-- BUILD]",
@@ -51,7 +52,7 @@ the diff to commit if the change needs higher values. It repeats the flags of yo
 local service of scenarios.yaml, or of -f. After -- comes the command that builds it.
 With --kind, the pipeline starts its own cluster on the runner, and also tests forks.
 The pipeline downloads this release of Plimsoll. If you built
-Plimsoll yourself, the pipeline builds the same commit from --install-from.
+Plimsoll yourself, it needs --install-from, and builds the same commit from there.
 With --weekly too, the pipeline is for the repository of your manifests: each week it
 verifies the last change, scans the cluster or -n, and opens one pull request.
 
@@ -68,32 +69,28 @@ Recorded values go into plimsoll-recorded/, which Git ignores.`,
   plimsoll init http://127.0.0.1:8080/ -o scenarios.yaml
   plimsoll init --from access.log http://127.0.0.1:8080 -o recorded.yaml
   plimsoll init k8s/ --from openapi.yaml -o web.plimsoll.yaml
-  plimsoll init --ci github k8s/ --set-image app=registry.example.com/web -o .github/workflows/limits.yml -- make push
-  plimsoll init --ci github --kind k8s/ --set-image app=web -o .github/workflows/limits.yml
-  plimsoll init --ci github --weekly -o .github/workflows/sizes.yml
-  plimsoll init --ci github --install-from tools/plimsoll.tar.gz -o .github/workflows/limits.yml -- make build`,
+  plimsoll init --ci github k8s/ --set-image app=registry.example.com/web --install-from plimsoll.tar.gz -- make push
+  plimsoll init --ci github --kind k8s/ --set-image app=web --install-from plimsoll.tar.gz
+  plimsoll init --ci github --weekly --install-from plimsoll.tar.gz -o .github/workflows/sizes.yml
+  plimsoll init --ci github --install-from plimsoll.tar.gz -o .github/workflows/limits.yml -- make build`,
 		Args: func(c *cobra.Command, args []string) error {
-			if host != "" || weekly || len(from.files) > 0 || c.Flags().Changed("file") {
+			if stage.Host != "" || stage.Weekly || len(from.files) > 0 || c.Flags().Changed("file") {
 				return nil
 			}
 			return cobra.MinimumNArgs(1)(c, args)
 		},
 		RunE: func(c *cobra.Command, args []string) error {
-			if config.Release.Given() && (weekly || job || config.Docker.Given()) {
+			if config.Release.Given() && (stage.Weekly || job || config.Docker.Given()) {
 				return usage(errors.New("manifests, --set-image and --with do not go with --weekly, --job or Docker"))
 			}
-			if err := stage.refuseClusterFlags(config); err != nil && (host == "" || weekly) {
+			if err := stage.Validate(config); err != nil {
 				return err
 			}
-			if weekly {
-				text, err := a.initWeekly(host, installFrom, config, args)
-				if err != nil {
-					return err
-				}
-				return a.writeNew(out, text)
+			if stage.Weekly {
+				return a.initPipeline(c.Context(), stage, config, out, args, args)
 			}
 			if job {
-				if c.ArgsLenAtDash() != 0 || host != "" || len(from.files) > 0 {
+				if c.ArgsLenAtDash() != 0 || stage.Host != "" || len(from.files) > 0 {
 					return usage(errors.New("--job needs -- and a command, without --ci and --from; job/NAME and cronjob/NAME need no flag"))
 				}
 				return a.writeNew(out, scenarios.InitJobCommand(args, wayBack(out)))
@@ -101,7 +98,7 @@ Recorded values go into plimsoll-recorded/, which Git ignores.`,
 			if err := from.check(c.Flags()); err != nil {
 				return err
 			}
-			if config.Release.Given() && host == "" {
+			if config.Release.Given() && stage.Host == "" {
 				config.Release.Purpose = release.ForScenarioFile
 				var err error
 				if config, err = config.ReadRelease(c.Context(), a.notice); err != nil {
@@ -111,17 +108,16 @@ Recorded values go into plimsoll-recorded/, which Git ignores.`,
 					args = []string{config.Object}
 				}
 			}
-			if err := checkHistory(config, !config.Docker.Given() && len(args) == 1 && c.ArgsLenAtDash() != 0 && !strings.Contains(args[0], "://") && host == "" && len(from.files) == 0); err != nil {
+			namesOne := !config.Docker.Given() && len(args) == 1 && c.ArgsLenAtDash() != 0
+			isObject := namesOne && !strings.Contains(args[0], "://") && stage.Host == "" && len(from.files) == 0
+			if err := checkHistory(config, isObject); err != nil {
 				return err
 			}
 			if worker != "" {
 				return a.initWorker(c.Context(), config, worker, c.ArgsLenAtDash() == 0, args, out)
 			}
-			if host != "" {
-				stage.Host = host
-				stage.InstallFrom = installFrom
-				stage.Output = out
-				return a.initAnyStage(c.Context(), stage, config, args, afterDash(c))
+			if stage.Host != "" {
+				return a.initPipeline(c.Context(), stage, config, out, args, afterDash(c))
 			}
 			if len(from.files) > 0 {
 				if len(args) == 0 && !config.Docker.Given() {
@@ -145,20 +141,23 @@ Recorded values go into plimsoll-recorded/, which Git ignores.`,
 			return a.writeNew(out, text)
 		},
 	}
-	c.Flags().StringVar(&host, "ci", "", "instead of a scenario file, write a CI pipeline for this `host`: "+strings.Join(ci.Stages(), ", "))
-	c.Flags().StringVar(&installFrom, "install-from", "", "with --ci: the pipeline gets Plimsoll from this Git `address`, or from a .tar.gz (a URL, or a path in your repository)")
+	c.Flags().StringVar(&stage.Host, "ci", "",
+		"instead of a scenario file, write a CI pipeline for this `host`: "+strings.Join(ci.Hosts(), ", "))
+	c.Flags().StringVar(&stage.InstallFrom, "install-from", "", "with --ci: the pipeline gets Plimsoll from this "+
+		"Git `address`, or from a .tar.gz (a URL, or a path in your repository)")
 	c.Flags().StringVar(&config.Cluster.Image, "image", "", "with --ci for a cluster: Plimsoll's own `image`")
 	c.Flags().StringSliceVar(&config.Cluster.Allow, "allow", nil,
-		"with --ci for a cluster: `risks` that the pipeline accepts besides migration, such as host=NAME")
+		"with --ci for a cluster: `risks` that the pipeline accepts, such as host=NAME")
 	c.Flags().StringSliceVar(&stage.Folders, "paths", nil,
 		"with --ci and manifests: the `folders` of the service in a large repository; the job skips changes of others")
 	c.Flags().BoolVar(&stage.Kind, "kind", false,
 		"with --ci and manifests: test in a kind cluster on the runner, which needs no kubeconfig and no registry")
-	c.Flags().BoolVar(&weekly, "weekly", false,
+	c.Flags().BoolVar(&stage.Weekly, "weekly", false,
 		"with --ci: write the pipeline that verifies, scans and opens a pull request every week")
 	c.Flags().BoolVar(&job, "job", false, "treat COMMAND as a batch job, which runs to completion and gets no requests")
 	from.addFlags(c.Flags())
-	c.Flags().StringVarP(&out, "output", "o", "-", "`file` to write, never overwritten; - is standard output")
+	c.Flags().StringVarP(&out, "output", "o", "-",
+		"`file` to write; only a pipeline of init is overwritten; - is standard output")
 	registerHistory(c.Flags(), &config)
 	config.Prometheus.Services = kubernetes.Services(kubectl)
 	c.Flags().StringVar(&worker, "worker", "", "send messages to a worker of this `kind`: "+strings.Join(scenarios.WorkerKinds(), ", "))

@@ -7,8 +7,8 @@ import (
 
 func TestThePipelineKeepsAnAcceptedHost(t *testing.T) {
 	inServiceFolder(t)
-	got := plimsoll(t, nil, "init", "--ci", "github", "api.yaml", "--allow", "host=db.shared")
-	if got.Code != 0 || !strings.Contains(strings.ReplaceAll(got.Out, "'", ""), "api.yaml --allow host=db.shared\n") {
+	got := initCI(t, "github", "api.yaml", "--allow", "host=db.shared")
+	if got.Code != 0 || !strings.Contains(strings.ReplaceAll(got.Out, "'", ""), `api.yaml --allow host=db.shared"`) {
 		t.Errorf("got %+v", got)
 	}
 	for _, args := range [][]string{
@@ -36,9 +36,10 @@ func TestThePipelineAcceptsOnlyWhatTheUserHasAccepted(t *testing.T) {
 		// flags are those of the job, and note is a part of what init says.
 		flags, note string
 	}{
-		"nothing":                   {note: fenced},
-		"a database of its own":     {typed: "--with db.yaml", flags: " --with db.yaml", note: fenced},
-		"kind":                      {typed: "--kind --with db.yaml -n a", flags: " --with db.yaml -n a", note: fenced},
+		"nothing":               {note: fenced},
+		"a database of its own": {typed: "--with db.yaml", flags: " --with db.yaml", note: fenced},
+		"kind": {typed: "--kind --with db.yaml -n a", flags: " --with db.yaml --namespace a",
+			note: fenced},
 		"a typed host":              {typed: "--allow host=db", flags: " --allow host=db", note: "there: db."},
 		"a saved host":              {saved: "--allow=host=db", flags: " --allow host=db", note: "there: db."},
 		"the list of the file":      {hosts: "db, mq", note: "there: db, mq."},
@@ -57,9 +58,9 @@ scenarios: [{name: soak, kind: soak, rate: 60/s, for: 1m}]
 slos: [p90 < 4s]
 ci: {manifests: [api.yaml], flags: [`+c.saved+`]}
 `)
-			got := plimsoll(t, nil, strings.Fields("init --ci github api.yaml "+c.typed)...)
+			got := initCI(t, strings.Fields("github api.yaml "+c.typed)...)
 			pipeline := strings.ReplaceAll(got.Out, "'", "")
-			if got.Code != 0 || !strings.Contains(pipeline, "set -- api.yaml"+c.flags+"\n") {
+			if got.Code != 0 || !strings.Contains(pipeline, "check api.yaml"+c.flags+`"`) {
 				t.Fatalf("got %+v", got)
 			}
 			if strings.Count(pipeline, "--allow") != strings.Count(c.flags, "--allow") {

@@ -1,10 +1,18 @@
 package main
 
 import (
+	"os"
+	"os/exec"
+	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/spf13/pflag"
 	"go.yaml.in/yaml/v4"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
+	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
 )
 
 const undeployedManifest = `apiVersion: apps/v1
@@ -27,21 +35,26 @@ func inServiceFolder(t *testing.T) {
   contexts: [{name: own, context: {cluster: own}}], clusters: [{name: own, cluster: {server: "http://127.0.0.1:1"}}]}`))
 }
 
+// initCI runs "init --ci" with a source for Plimsoll. The first argument is the host.
+func initCI(t *testing.T, args ...string) ran {
+	t.Helper()
+	return plimsoll(t, nil, append([]string{"init", "--install-from", "https://git.test/plimsoll", "--ci"}, args...)...)
+}
+
 func TestInitWritesTheStageForACluster(t *testing.T) {
 	inServiceFolder(t)
 	for host, want := range map[string][]string{
-		"github": {"registry.test/api:${{ github.sha }}", "head.repo.full_name == github.repository"},
-		"gitlab": {"registry.test/api:$CI_COMMIT_SHA",
-			"$CI_MERGE_REQUEST_SOURCE_PROJECT_ID == $CI_MERGE_REQUEST_PROJECT_ID"},
+		"github": {"head.repo.full_name == github.repository"},
+		"gitlab": {"$CI_MERGE_REQUEST_SOURCE_PROJECT_ID == $CI_MERGE_REQUEST_PROJECT_ID"},
 	} {
-		got := plimsoll(t, nil, "init", "--ci", host, "deploy/api", "--set-image", "app=registry.test/api", "--",
+		got := initCI(t, host, "deploy/api", "--set-image", "app=registry.test/api", "--",
 			"make", "push")
 		var pipeline map[string]any
 		if err := yaml.Unmarshal([]byte(got.Out), &pipeline); got.Code != 0 || err != nil {
 			t.Fatalf("%s: %v, %+v", host, err, got)
 		}
-		for _, part := range append(want, `BUILD: "make push"`, "set -- . deploy/api\n",
-			"own image", "limits-api:", "--before-image") {
+		for _, part := range append(want, `BUILD: "make push"`, `IMAGE: "registry.test/api"`,
+			`check . deploy/api"`, "limits-api:", "--container app") {
 			if !strings.Contains(got.Out, part) {
 				t.Errorf("%s: the pipeline lacks %q", host, part)
 			}
@@ -56,18 +69,18 @@ func TestTheStageWithKindNeedsNoSecret(t *testing.T) {
   clusters: [{name: own, cluster: {server: "http://127.0.0.1:1"}}]}`))
 	saveFile(t, "Dockerfile", "FROM scratch\n")
 	for _, host := range []string{"github", "gitlab"} {
-		got := plimsoll(t, nil, "init", "--ci", host, "--kind", "api.yaml", "--set-image", "app=api")
+		got := initCI(t, host, "--kind", "api.yaml", "--set-image", "app=api")
 		var pipeline map[string]any
 		if err := yaml.Unmarshal([]byte(got.Out), &pipeline); got.Code != 0 || err != nil {
 			t.Fatalf("%s: %v, %+v", host, err, got)
 		}
 		text := strings.ReplaceAll(got.Out, "'", "")
-		for _, part := range []string{"kind create cluster", "docker build", "namespace=shop", "api.yaml -n shop\n"} {
+		for _, part := range []string{"job kind", "docker build", " --namespace shop\n", `api.yaml --namespace shop"`} {
 			if !strings.Contains(text, part) {
 				t.Errorf("%s: the pipeline lacks %q", host, part)
 			}
 		}
-		if strings.Contains(got.Err, "secret") || strings.Contains(got.Err, "PLIMSOLL_IMAGE") {
+		if strings.Contains(got.Err, "secret") || strings.Contains(got.Err, "own image") {
 			t.Errorf("%s: the pipeline asks for a secret or for an image: %+v", host, got)
 		}
 	}
@@ -78,10 +91,10 @@ func TestInitRefusesAStageThatCannotWork(t *testing.T) {
 	for want, args := range map[string][]string{
 		"there is no deploy/web, only deploy/api": {"deploy/web"},
 		"write the build command after --":        {"api.yaml", "make"},
-		"--kind is for a pipeline that tests":     {"--kind"},
+		"are for a pipeline that tests":           {"--kind"},
 		"leave out --context":                     {"--kind", "api.yaml", "--context", "own"},
 	} {
-		got := plimsoll(t, nil, append([]string{"init", "--ci", "github"}, args...)...)
+		got := initCI(t, append([]string{"github"}, args...)...)
 		if got.Code != 2 || !strings.Contains(got.Err, want) {
 			t.Errorf("%q: got %+v, want exit code 2 and %q", args, got, want)
 		}
@@ -90,8 +103,8 @@ func TestInitRefusesAStageThatCannotWork(t *testing.T) {
 
 func TestTheStageForAClusterTakesAScenarioFile(t *testing.T) {
 	inServiceFolder(t)
-	got := plimsoll(t, nil, "init", "--ci", "github", "api.yaml", "-f", "shop/api.plimsoll.yaml")
-	for _, part := range []string{"\n  limits-shop-api:", "traffic=shop/api.plimsoll.yaml\n"} {
+	got := initCI(t, "github", "api.yaml", "-f", "shop/api.plimsoll.yaml")
+	for _, part := range []string{"\n  limits-shop-api:", "--file shop/api.plimsoll.yaml"} {
 		if !strings.Contains(got.Out, part) {
 			t.Fatalf("the pipeline lacks %q: %+v", part, got)
 		}
@@ -103,15 +116,106 @@ func TestTheStageOnTheRunnerTakesAScenarioFile(t *testing.T) {
 	if got := plimsoll(t, nil, "init", "-o", "api/scenarios.yaml", "--", "./api"); got.Code != 0 {
 		t.Fatalf("got %+v", got)
 	}
-	got := plimsoll(t, nil, "init", "--ci", "gitlab", "-f", "api/scenarios.yaml", "--", "make", "api")
-	for _, part := range []string{"\nlimits-api:", "traffic=api/scenarios.yaml\n", "plimsoll-baseline-api"} {
+	got := initCI(t, "gitlab", "-f", "api/scenarios.yaml", "--", "make", "api")
+	for _, part := range []string{"\nlimits-api:", "--file api/scenarios.yaml", "plimsoll-baseline-api"} {
 		if !strings.Contains(got.Out, part) || !strings.Contains(got.Err, "only its jobs block a merge") {
 			t.Fatalf("the pipeline lacks %q: %+v", part, got)
 		}
 	}
 	t.Chdir("api")
-	got = plimsoll(t, nil, "init", "--ci", "gitlab", "-f", "../api/scenarios.yaml")
+	got = initCI(t, "gitlab", "-f", "../api/scenarios.yaml")
 	if got.Code != 2 || !strings.Contains(got.Err, "within the repository") {
 		t.Errorf("a file outside of the repository: got %+v", got)
+	}
+}
+
+func TestTheBuildGetsItsImageHoweverItIsTyped(t *testing.T) {
+	inServiceFolder(t)
+	tools := t.TempDir()
+	if err := os.WriteFile(tools+"/docker", []byte("#!/bin/sh\necho \"$*\"\n"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	// The words are as the user's shell passes them on. Without a wanted output, init has to refuse them.
+	for words, want := range map[string]string{
+		"docker build -t $IMAGE .":            "build -t api:1 .",
+		"docker|build|-t|$IMAGE|.":            "build -t api:1 .",
+		"docker|build|--tag=${IMAGE}|it's":    "build --tag=api:1 it's",
+		`sh|-c|docker build -t "$IMAGE" .`:    "build -t api:1 .",
+		"docker|compose|build|$IMAGE_OF_MINE": "compose build $IMAGE_OF_MINE",
+		"docker|build|-t|.":                   "",
+		"docker|build|-t||.":                  "",
+		"docker build -t  .":                  "",
+		"docker|buildx|build|-t|mine:1|.":     "",
+		"make|push|IMG=":                      "",
+	} {
+		args := strings.Fields("github api.yaml --kind --set-image app=api --")
+		got := initCI(t, append(args, strings.Split(words, "|")...)...)
+		if want == "" {
+			if got.Code != 2 || !strings.Contains(got.Err, "single quotes") {
+				t.Errorf("%s: got %+v", words, got)
+			}
+			continue
+		}
+		_, line, _ := strings.Cut(got.Out, "BUILD: ")
+		quoted, _ := strconv.QuotedPrefix(line)
+		command, _ := strconv.Unquote(quoted)
+		build := exec.Command("sh", "-c", command)
+		build.Env = []string{"PATH=" + tools + ":" + os.Getenv("PATH"), "IMAGE=api:1"}
+		if printed, _ := build.CombinedOutput(); string(printed) != want+"\n" {
+			t.Errorf("%s: the build %s prints %q\n%s", words, command, printed, got.Err)
+		}
+	}
+}
+
+func TestInitWritesNoPipelineThatCannotGetPlimsoll(t *testing.T) {
+	inServiceFolder(t)
+	for _, mode := range []string{"api.yaml", "--weekly", "--"} {
+		got := plimsoll(t, nil, "init", "--ci", "github", "-o", "limits.yml", mode)
+		if _, err := os.Stat("limits.yml"); got.Code != 2 || !strings.Contains(got.Err, "--install-from") || err == nil {
+			t.Errorf("%s: got %+v", mode, got)
+		}
+	}
+	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	t.Setenv("HOME", t.TempDir())
+	if _, err := image.Remember("localhost/plimsoll:1", version()); err != nil {
+		t.Fatal(err)
+	}
+	if got := initCI(t, "github", "api.yaml"); got.Code != 2 || !strings.Contains(got.Err, "image --push") {
+		t.Errorf("with an image on localhost: got %+v", got)
+	}
+	if got := initCI(t, "github", "api.yaml", "--kind"); got.Code != 0 || strings.Contains(got.Out, "localhost") {
+		t.Errorf("in kind: got %+v", got)
+	}
+}
+
+func TestInitWritesItsOwnPipelineAgainAndLosesNoEdit(t *testing.T) {
+	inServiceFolder(t)
+	saveFile(t, "theirs.yml", "name: deploy\n")
+	if got := initCI(t, "github", "api.yaml", "-o", "theirs.yml"); got.Code != 2 {
+		t.Errorf("another file: got %+v", got)
+	}
+	edited := initCI(t, "github", "api.yaml").Out + "# mine\n"
+	saveFile(t, "limits.yml", edited)
+	got := initCI(t, "github", "api.yaml", "-o", "limits.yml", "--allow", "unfenced")
+	now, _ := os.ReadFile("limits.yml")
+	kept, _ := os.ReadFile("limits.yml.old")
+	if got.Code != 0 || !strings.Contains(string(now), "--allow unfenced") || string(kept) != edited {
+		t.Errorf("got %+v, and the copy\n%s", got, kept)
+	}
+}
+
+// The command that follows a check repeats its flags, so tune has to know each that it is given.
+func TestTuneKnowsTheFlagsThatItGetsFromCheck(t *testing.T) {
+	a := &app{}
+	var c session.Config
+	a.checkCommand().Flags().VisitAll(func(f *pflag.Flag) { c.Typed.Flags = c.Typed.Flags.With(f.Name, "x") })
+	line := c.TuneCommand(subject.Subject{}, "")
+	for _, word := range strings.Fields(line) {
+		if name, isFlag := strings.CutPrefix(word, "--"); isFlag && a.tuneCommand().Flag(name) == nil {
+			t.Errorf("tune has no --%s", name)
+		}
+	}
+	if !strings.Contains(line, "--metrics x") || !strings.Contains(line, "--agents x") {
+		t.Errorf("a flag is lost: %s", line)
 	}
 }

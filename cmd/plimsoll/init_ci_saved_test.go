@@ -30,25 +30,24 @@ func TestThePipelineRepeatsTheSavedTest(t *testing.T) {
   flags: [--set-image=app=registry.test/api, --image=registry.test/plimsoll:1, --allow=stateful, --node-selector=a=b]
 `)
 	for _, args := range [][]string{{"api.yaml"}, {"deploy/api"}, {"-f", "api.plimsoll.yaml"}, {}} {
-		got := plimsoll(t, nil, append([]string{"init", "--ci", "github"}, args...)...)
+		got := initCI(t, append([]string{"github"}, args...)...)
 		for _, part := range []string{
-			" --node-selector=a=b --allow 'stateful'\n", `IMAGE: "registry.test/api:${{ github.sha }}"`,
-			`PLIMSOLL_IMAGE: "registry.test/plimsoll:1"`, "API_TOKEN: ${{ secrets.API_TOKEN }}",
-			"API_KEY: ${{ secrets.API_KEY }}", "set -- api.yaml db.yaml # the test reads",
+			` --node-selector a=b --image registry.test/plimsoll:1 --allow stateful"`, `IMAGE: "registry.test/api"`,
+			"secrets.API_TOKEN", "secrets.API_KEY", "--input api.yaml",
 		} {
 			if !strings.Contains(got.Out, part) {
 				t.Errorf("%q: the pipeline lacks %q: %s", args, part, got.Err)
 			}
 		}
 		_, next, _ := strings.Cut(got.Err, "Next:")
-		for _, name := range []string{"KUBECONFIG", "API_TOKEN", "API_KEY", "limits-api", "fork-api"} {
+		for _, name := range []string{"KUBECONFIG", "API_TOKEN", "API_KEY", "limits-api"} {
 			if !strings.Contains(next, name) {
 				t.Errorf("%q: the last list lacks %s: %s", args, name, got.Err)
 			}
 		}
 	}
 	saveFile(t, "Dockerfile", "FROM scratch\n")
-	got := plimsoll(t, nil, "init", "--ci", "github", "--kind", "api.yaml")
+	got := initCI(t, "github", "--kind", "api.yaml")
 	if got.Code != 0 || strings.Contains(got.Out, "--node-selector") || !strings.Contains(got.Out, "secrets.API_KEY") {
 		t.Errorf("in kind: got %+v", got)
 	}
@@ -58,13 +57,23 @@ func TestThePipelineTakesAHeaderForPrometheusFromASecret(t *testing.T) {
 	inServiceFolder(t)
 	saveFile(t, "db.yaml", databaseManifests)
 	saveFile(t, "api.plimsoll.yaml", savedTest+"ci: {manifests: [api.yaml], flags: [--prometheus-header=X-Scope]}\n")
-	got := plimsoll(t, nil, "init", "--ci", "github")
+	got := initCI(t, "github")
 	for _, part := range []string{
-		`--prometheus-header='X-Scope: '"${PROMETHEUS_X_SCOPE:?}"`, "${{ secrets.PROMETHEUS_X_SCOPE }}",
+		`--prometheus-header 'X-Scope: '\"${PROMETHEUS_X_SCOPE:?}\"`, "secrets.PROMETHEUS_X_SCOPE",
 	} {
 		if !strings.Contains(got.Out, part) {
 			t.Errorf("the pipeline lacks %q: %s", part, got.Err)
 		}
+	}
+}
+
+func TestASavedRateReplacesAGuess(t *testing.T) {
+	inServiceFolder(t)
+	saveFile(t, "db.yaml", databaseManifests)
+	guessed := strings.Replace(savedTest, "traffic: {", "traffic: {assumed: [rate], ", 1)
+	saveFile(t, "api.plimsoll.yaml", guessed+"ci: {manifests: [api.yaml], flags: [--rate=300/s]}\n")
+	if got := initCI(t, "github"); got.Code != 0 || !strings.Contains(got.Out, "check api.yaml --rate 300/s") {
+		t.Errorf("got %+v", got)
 	}
 }
 
@@ -75,10 +84,10 @@ func TestInitSavesTheFoldersOfAService(t *testing.T) {
 	if err := errors.Join(os.Mkdir("api", 0o755), os.Mkdir("lib", 0o755)); err != nil {
 		t.Fatal(err)
 	}
-	if got := plimsoll(t, nil, "init", "--ci", "github", "api.yaml", "--paths", "api/**"); got.Code != 2 {
+	if got := initCI(t, "github", "api.yaml", "--paths", "api/**"); got.Code != 2 {
 		t.Errorf("a wildcard: got %+v", got)
 	}
-	got := plimsoll(t, nil, "init", "--ci", "github", "api.yaml", "--paths", "api,lib")
+	got := initCI(t, "github", "api.yaml", "--paths", "api,lib")
 	text, err := os.ReadFile("api.plimsoll.yaml")
 	if err != nil || got.Code != 0 || !strings.HasSuffix(string(text), "paths:\n    - \"api\"\n    - \"lib\"\n") {
 		t.Errorf("got %v, %s, and the file\n%s", err, got.Err, text)
@@ -92,15 +101,15 @@ func TestOnlyAJobForManifestsNeedsNoImage(t *testing.T) {
 	if err := errors.Join(exec.Command("git", "init", "--quiet").Run(), os.Mkdir("src", 0o755)); err != nil {
 		t.Fatal(err)
 	}
-	if got := plimsoll(t, nil, "init", "--ci", "github", "api.yaml"); got.Code != 0 {
+	if got := initCI(t, "github", "api.yaml"); got.Code != 0 {
 		t.Errorf("with only manifests: got %+v", got)
 	}
 	saveFile(t, "src/Dockerfile", "FROM scratch\n")
-	got := plimsoll(t, nil, "init", "--ci", "github", "api.yaml")
+	got := initCI(t, "github", "api.yaml")
 	if got.Code != 2 || !strings.Contains(got.Err, `never test the code that "src/Dockerfile" builds`) {
 		t.Errorf("with a Dockerfile: got %+v", got)
 	}
-	if got := plimsoll(t, nil, "init", "--ci", "github", "api.yaml", "--paths", "api.yaml"); got.Code != 0 {
+	if got := initCI(t, "github", "api.yaml", "--paths", "api.yaml"); got.Code != 0 {
 		t.Errorf("with --paths: got %+v", got)
 	}
 }
@@ -128,7 +137,7 @@ func TestInitRefusesAJobThatNeverPassesOrNeverTests(t *testing.T) {
 			if c.scenario != "" {
 				saveFile(t, "api.plimsoll.yaml", c.scenario)
 			}
-			got := plimsoll(t, nil, strings.Fields("init --ci github api.yaml "+c.flags)...)
+			got := initCI(t, strings.Fields("github api.yaml "+c.flags)...)
 			if got.Code != 2 || !strings.Contains(got.Err, c.want) || got.Out != "" {
 				t.Errorf("got the exit code %d and %s", got.Code, got.Err)
 			}

@@ -91,7 +91,7 @@ func TestWhoLacksRecordedValuesLearnsTheRemedy(t *testing.T) {
 			t.Errorf("%q: %+v", args, r)
 		}
 	}
-	onRunner := []string{"init", "--ci", "github", "-f", "s.yaml", "--", "make"}
+	onRunner := []string{"init", "--ci", "github", "-f", "s.yaml", "--install-from", "p.tar.gz", "--", "make"}
 	wantRemedy(onRunner...)
 	wantRemedy("init", "--ci", "github", "api.yaml", "-f", "s.yaml")
 	if err := os.RemoveAll("plimsoll-recorded"); err != nil {

@@ -52,7 +52,6 @@ const (
 		"Every command takes these flags. A flag overrides its variable, and the variable overrides the key in settings.yaml.\n" +
 		"On Linux, that file is `~/.config/plimsoll/settings.yaml`.\n\n|Flag|Meaning|Variable|Key|\n|---|---|---|---|\n"
 	referenceEnd = "\n`NO_COLOR` also turns colours off. `PLIMSOLL_RELEASES` names a mirror for downloading Plimsoll's releases.\n" +
-		"In a [generated pipeline](ci.md), `PLIMSOLL_VERSION` and `PLIMSOLL_FROM` choose which Plimsoll is installed.\n" +
 		"[Pull requests](git.md#pull-requests) use `GITHUB_TOKEN`, `GH_TOKEN`, `GITLAB_TOKEN`, `GITHUB_API_URL` and `CI_API_V4_URL`.\n" +
 		"`DOCKER_HOST`, `DOCKER_CONTEXT`, `DOCKER_CONFIG`, `DOCKER_TLS_VERIFY` and `DOCKER_CERT_PATH` work as for `docker`.\n"
 )

@@ -6,15 +6,28 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/plimsoll/plimsoll/internal/display/shell"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
 )
 
-// warnOfRepeats names each flag that takes one value, and has got several. Scripts override a flag that way, so it is
-// no error. The values may be secret.
-func (a *app) warnOfRepeats(c *cobra.Command) {
+// readTyped keeps the flags of c as the user has typed them. It names each flag that takes one value, and has got
+// several. Scripts override a flag that way, so it is no error. The values may be secret.
+func (a *app) readTyped(c *cobra.Command) {
+	a.typed = subject.CommandLine{Command: c.Name(), Arguments: c.Flags().Args()}
 	again := pflag.NewFlagSet("", pflag.ContinueOnError)
 	again.AddFlagSet(c.Flags())
 	first, warned := map[string]string{}, map[string]bool{}
 	_ = again.ParseAll(a.args, func(f *pflag.Flag, value string) error { // they were parsed before
+		if takesOne(f) {
+			a.typed.Flags = a.typed.Flags.Without(f.Name)
+		}
+		option := shell.Option{Name: f.Name, Value: value}
+		if f.Value.Type() == "bool" {
+			option.Value = f.Value.String()
+			option.IsBare = option.Value == "true"
+		}
+		a.typed.Flags = append(a.typed.Flags, option)
 		for name, value := range placesOf(f, value) {
 			switch earlier, repeated := first[name]; {
 			case !repeated:
@@ -26,6 +39,7 @@ func (a *app) warnOfRepeats(c *cobra.Command) {
 		}
 		return nil
 	})
+	a.resumeLine = a.typed.Resume()
 }
 
 // placesOf are the flag or its keys, as far as a later value would replace this one.

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
-	"github.com/plimsoll/plimsoll/internal/session/arguments"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -21,8 +21,9 @@ type app struct {
 	settings  settings
 	// runDir is the folder of this run, with its log and reports.
 	runDir string
-	// args are as the user has typed them.
-	args []string
+	// args are as the user has typed them, and typed has them parsed.
+	args  []string
+	typed subject.CommandLine
 	// resumeLine is the command that finishes this one; it may be empty.
 	resumeLine string
 }
@@ -30,7 +31,7 @@ type app struct {
 // run is the whole program: it runs the command in args and returns the exit code.
 func run(ctx context.Context, args []string, s streams, lookupEnv func(string) (string, bool)) int {
 	s = s.muted(lookupEnv)
-	a := &app{streams: s, lookupEnv: lookupEnv, args: args, resumeLine: arguments.ResumeLine(args)}
+	a := &app{streams: s, lookupEnv: lookupEnv, args: args}
 	root := a.rootCommand()
 	root.SetArgs(append([]string{}, args...)) // nil would mean os.Args
 	root.SetIn(s.In)
@@ -77,7 +78,7 @@ by load-testing a temporary copy, and from their past usage.`,
 	a.settings.register(root)
 	root.PersistentPreRunE = func(c *cobra.Command, _ []string) error {
 		err := a.settings.load(c, a.lookupEnv)
-		a.warnOfRepeats(c)
+		a.readTyped(c)
 		return err
 	}
 	add := func(title string, commands ...*cobra.Command) {
@@ -94,7 +95,7 @@ by load-testing a temporary copy, and from their past usage.`,
 	add("Results", a.reportCommand(), a.compareCommand(), a.commentCommand())
 	add("Clusters", a.preflightCommand(), a.compatCommand(), a.replayCommand(), a.imageCommand(), a.restoreCommand(), a.operatorCommand())
 	add("More", a.demoCommand(), a.loadCommand(), a.versionCommand())
-	root.AddCommand(a.agentCommand(), a.optionsCommand())
+	root.AddCommand(a.agentCommand(), a.jobCommand(), a.optionsCommand())
 	hideFlags(root)
 	return root
 }

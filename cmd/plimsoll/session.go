@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -29,13 +28,10 @@ type sessionOptions struct {
 	headers []string
 	// folder is the argument that names a folder of scenario files. It may be empty.
 	folder string
-	// command has the flags, and is nil before register.
-	command *cobra.Command
 }
 
 // register binds the flags that say what to test to c.
 func (o *sessionOptions) register(command *cobra.Command, c *session.Config, formats []string) {
-	o.command = command
 	f := command.Flags()
 	registerFiles(f, c, "the scenario `file` (default scenarios.yaml, or NAME.plimsoll.yaml for deploy/NAME), or a Compose file; can be repeated for Compose files")
 	f.StringArrayVar(&c.Paths, "path", nil, "URL `path` to request; can be repeated "+
@@ -65,9 +61,6 @@ func registerListen(f *pflag.FlagSet, s *livepage.Servers) {
 // complete adds to c what the flags without a field in it say, and checks the URL.
 func (o *sessionOptions) complete(c *session.Config) error {
 	chooseSearchForPrometheus(c)
-	if o.command != nil {
-		c.Typed = typedLine(o.command)
-	}
 	c.Paths = slices.DeleteFunc(c.Paths, func(path string) bool { return path == "" }) // an unset variable
 	for _, flag := range o.headers {
 		h, err := subject.ParseHeaderSource(flag)
@@ -85,25 +78,11 @@ func (o *sessionOptions) complete(c *session.Config) error {
 	return nil
 }
 
-// typedLine returns the name of the command, and the values of the flags that the user has given to it.
-func typedLine(c *cobra.Command) subject.CommandLine {
-	line := subject.CommandLine{Command: c.Name(), Flags: map[string][]string{}}
-	c.Flags().Visit(func(f *pflag.Flag) {
-		values := []string{f.Value.String()}
-		if list, isList := f.Value.(pflag.SliceValue); isList {
-			values = list.GetSlice()
-		} else if f.Value.Type() == "stringToString" {
-			values = slices.Sorted(strings.SplitSeq(strings.Trim(values[0], "[]"), ","))
-		}
-		line.Flags[f.Name] = values
-	})
-	return line
-}
-
 // runSession completes c, calls run with the terminal and the browser as listeners, and delivers the result, even after an error.
 func (a *app) runSession(o *sessionOptions, c *session.Config, run func(event.Listener) (*session.Result, error)) error {
 	c.Reports, c.Version, c.LookupEnv, c.Stdin = a.reports(), version(), a.lookupEnv, a.In
 	c.Prompt = a.prompt
+	c.Typed = a.typed
 	view := a.newView(&o.servers)
 	c.OnReply = view.replies()
 	result, err := run(event.All(o.servers.Listen, view.listen))

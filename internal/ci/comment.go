@@ -14,6 +14,9 @@ import (
 // ErrNoChange is returned by Comment outside of a job for a pull request or a merge request.
 var ErrNoChange = errors.New("this is not a job of GitHub Actions or GitLab CI for a pull request or merge request")
 
+// NoResult is the comment if the check wrote none.
+const NoResult = "## The load test did not finish\n\nThe log of the job says why."
+
 // discussion is where the comments on a change are, and how one is written.
 type discussion struct {
 	api
@@ -57,16 +60,8 @@ func markOf(job, key string) string {
 
 // Comment writes Markdown, with a link to the job, as the one comment of this job on its pull request or merge request:
 // it changes the one that it wrote before. key tells apart jobs of one name, as a matrix of GitHub has them; it may be empty.
-func Comment(ctx context.Context, lookupEnv func(string) (string, bool), key, markdown string) error {
-	return writeComment(ctx, lookupEnv, key, markdown, true)
-}
-
-// UpdateComment is like Comment, but writes nothing if the job has no comment yet.
-func UpdateComment(ctx context.Context, lookupEnv func(string) (string, bool), key, markdown string) error {
-	return writeComment(ctx, lookupEnv, key, markdown, false)
-}
-
-func writeComment(ctx context.Context, lookupEnv func(string) (string, bool), key, markdown string, mayAdd bool) error {
+// Unless mayAdd is true, it writes nothing if the job has no comment yet.
+func Comment(ctx context.Context, lookupEnv func(string) (string, bool), key, markdown string, mayAdd bool) error {
 	d, err := discussionOf(lookupEnv, key)
 	if err != nil {
 		return err

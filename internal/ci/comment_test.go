@@ -89,11 +89,11 @@ func TestCommentIsUpdated(t *testing.T) {
 				value, ok := c.env[name]
 				return value, ok
 			}
-			if err := UpdateComment(t.Context(), env, "", "writes nothing, as there is no comment yet"); err != nil {
+			if err := Comment(t.Context(), env, "", "writes nothing, as there is no comment yet", false); err != nil {
 				t.Fatal(err)
 			}
 			for _, text := range []string{"first", "second"} {
-				if err := Comment(t.Context(), env, "", text); err != nil {
+				if err := Comment(t.Context(), env, "", text, true); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -105,27 +105,27 @@ func TestCommentIsUpdated(t *testing.T) {
 				t.Errorf("%d comments, the last %q", len(h.comments), text)
 			}
 			c.env["GITHUB_JOB"], c.env["CI_JOB_NAME"] = "other", "other"
-			if err := Comment(t.Context(), env, "", "of another job"); err != nil || len(h.comments) != 122 {
+			if err := Comment(t.Context(), env, "", "of another job", true); err != nil || len(h.comments) != 122 {
 				t.Errorf("another job: %d comments, %v", len(h.comments), err)
 			}
 			h.limited = 2
-			if err := Comment(t.Context(), env, "web", strings.Repeat("a long report\n", 9000)); err != nil || len(h.comments) != 123 {
+			if err := Comment(t.Context(), env, "web", strings.Repeat("a long report\n", 9000), true); err != nil || len(h.comments) != 123 {
 				t.Fatalf("another key, after a rate limit: %d comments, %v", len(h.comments), err)
 			}
 			if text := fmt.Sprint(h.comments[122]["body"]); len(text) > 65536 || !strings.Contains(text, "cut short") || !strings.Contains(text, "[Report and log]") {
 				t.Errorf("a long comment has %d bytes", len(text))
 			}
 			h.limited = 3
-			if err := Comment(t.Context(), env, "web", "again"); err == nil || !strings.Contains(err.Error(), "rate limit") {
+			if err := Comment(t.Context(), env, "web", "again", true); err == nil || !strings.Contains(err.Error(), "rate limit") {
 				t.Errorf("a rate limit that lasts: %v", err)
 			}
 			h.token = "another"
-			if err := Comment(t.Context(), env, "", "third"); err == nil || !strings.Contains(err.Error(), "403") {
+			if err := Comment(t.Context(), env, "", "third", true); err == nil || !strings.Contains(err.Error(), "403") {
 				t.Errorf("without access: %v", err)
 			}
 		})
 	}
-	if err := Comment(t.Context(), func(string) (string, bool) { return "", false }, "", ""); !errors.Is(err, ErrNoChange) {
+	if err := Comment(t.Context(), func(string) (string, bool) { return "", false }, "", "", true); !errors.Is(err, ErrNoChange) {
 		t.Errorf("outside of a pipeline: %v", err)
 	}
 }
@@ -143,7 +143,7 @@ func TestCommentOnGitLab(t *testing.T) {
 	defer server.Close()
 	env := map[string]string{"CI_API_V4_URL": server.URL, "CI_MERGE_REQUEST_IID": "7", "CI_PROJECT_ID": "3", "GITLAB_TOKEN": "t", "CI_JOB_NAME": "limits"}
 	for range 2 {
-		if err := Comment(t.Context(), func(name string) (string, bool) { return env[name], true }, "", "/close\nGET /a\n\r/merge"); err != nil {
+		if err := Comment(t.Context(), func(name string) (string, bool) { return env[name], true }, "", "/close\nGET /a\n\r/merge", true); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -1,16 +1,16 @@
 package ci_test
 
 import (
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
-	"syscall"
 	"testing"
-	"time"
-
-	"go.yaml.in/yaml/v4"
 
 	"github.com/plimsoll/plimsoll/internal/ci"
 	"github.com/plimsoll/plimsoll/test/support/forge"
@@ -57,27 +57,26 @@ func commentOf(t *testing.T, r forge.Runner) string {
 	return inFolder(t, r.Checkout, "cat plimsoll-report/comment.md")
 }
 
-// onEachJob runs a test for both hosts, in a cluster and in kind.
-func onEachJob(t *testing.T, test func(t *testing.T, host string, release ci.Release)) {
-	for _, host := range ci.Stages() {
-		for name, namespace := range map[string]string{"cluster": "", "kind": "default"} {
-			release := webRelease
-			release.KindNamespace = namespace
-			t.Run(host+" "+name, func(t *testing.T) { test(t, host, release) })
+// onEachJob runs a test for both hosts, in a cluster, in kind and on the runner.
+func onEachJob(t *testing.T, test func(t *testing.T, host string, release ci.Pipeline)) {
+	for _, host := range ci.Hosts() {
+		for _, mode := range []string{ci.Cluster, ci.Kind, ci.Runner} {
+			t.Run(host+" "+mode, func(t *testing.T) { test(t, host, inMode(mode)) })
 		}
 	}
 }
 
 func TestTheJobSkipsOnlyWhatCannotAffectTheService(t *testing.T) {
-	const (
-		flow  = `ci:\n  paths: [api, "lib/"] # ours\n`
-		block = `ci:\r\n  paths:\r\n  - api\r\n  # a comment\r\n  - lib\r\n  flags: []\r\n`
-	)
+	add := func(text string) string { return "printf '" + text + "' >>web.plimsoll.yaml; " }
+	flow := add(`ci:\n  paths: [api, "lib/"] # ours\n`)
+	block := add(`ci:\r\n  paths:\r\n  - api\r\n  # a comment\r\n  - lib\r\n  flags: []\r\n`)
+	library := t.TempDir()
+	inFolder(t, library, put+"git init -q; put k8s/web.yaml; git add .; git commit -qm 1")
 	release := webRelease
-	release.Inputs = []string{"k8s"}
+	release.Inputs = []string{"k8s", "deploy/prod/web.yaml", "charts/k8s"}
 	for i, c := range []struct {
-		scenario, change string
-		tests            bool
+		target, change string
+		tests          bool
 	}{
 		{"", "put README.md api/README.md docs/a.md docs/a/b.png LICENSE .github/ISSUE_TEMPLATE/bug.md", false},
 		{"", "put README.md other/main.go", true},
@@ -86,7 +85,7 @@ func TestTheJobSkipsOnlyWhatCannotAffectTheService(t *testing.T) {
 		{"", "put content/post.md", true},
 		{"", "put 'é\"/README.md.go'", true},
 		{"", "git mv api/main.go docs.md", true},
-		{`traffic: {hits: [{body: {file: README.md}}]}\n`, "put README.md", true},
+		{"put README.md; sed -i 's|path: /|&, method: POST, body: {file: README.md}|' *.yaml", "put README.md", true},
 		{flow, "put other/main.go api2/main.go other.plimsoll.yaml api/README.md", false},
 		{flow, "put lib/a.go", true},
 		{flow, "put go.mod", true},
@@ -95,18 +94,30 @@ func TestTheJobSkipsOnlyWhatCannotAffectTheService(t *testing.T) {
 		{flow, "git mv api/main.go other/moved.go", true},
 		{block, "put other/main.go", false},
 		{block, "put lib/a.go", true},
-		{`ci:\n  paths: [docs]\n`, "put docs/a.md", true},
-		{`ci:\n  paths: [api, mistyped]\n`, "put other/main.go", true},
-		{`ci:\n  paths: *folders\n`, "put other/main.go", true},
-		{`ci: {paths: [api]}\n`, "put api/main.go", true},
+		{add(`ci:\n  paths: [docs]\n`), "put docs/a.md", true},
+		{add(`ci:\n  paths: [api, mistyped]\n`), "put other/main.go", true},
+		{add(`ci:\n  paths: *folders\n`), "put other/main.go", true},
+		{add(`ci: {paths: [api]}\n`), "put api/main.go", true},
+		// What a link, an overlay or a submodule leads to counts too.
+		{flow + "mkdir k8s; ln -s ../other/web.yaml k8s; put other/web.yaml", "put other/web.yaml", true},
+		{flow + "mkdir k8s; ln -s ../other/web.yaml k8s; put other/web.yaml", "put other/main.go", false},
+		{flow + "mkdir deploy; ln -s ../a/b deploy/prod; mkdir a; ln -s ../other a/b", "put other/web.yaml", true},
+		{flow + "ln -s ../other api/shared", "put other/main.go", true},
+		{"ln -s ../docs/a.md api/help.txt", "put docs/a.md", true},
+		{"put README.md; ln -s ../README.md docs/index.md", "put README.md", false},
+		{flow + "put k8s/a/kustomization.yaml; echo 'resources: [../../other]' >k8s/a/kustomization.yaml",
+			"put other/web.yaml", true},
+		{flow + "git submodule -q add " + library + " charts", "git -C charts commit -q --allow-empty -m 2", true},
 		// The files of a change grant no skip.
-		{"", `printf 'ci:\n  paths: [other]\n' >web.plimsoll.yaml; put api/main.go`, true},
-		{"", "put api/main.go plimsoll-report/skipped; echo 0 >plimsoll-report/exit-code", true},
+		{"", add(`ci:\n  paths: [other]\n`) + "put api/main.go", true},
+		{"", "put api/main.go plimsoll-report/skipped", true},
 	} {
 		r := newPullRequest(t, 1)
-		merge(t, &r, "put api/main.go lib/a.go other/main.go docs/a.md; printf '"+c.scenario+"' >web.plimsoll.yaml")
+		r.Env = append(r.Env, gitSettings...)
+		merge(t, &r, strings.TrimSuffix("put api/main.go lib/a.go other/main.go docs/a.md; "+c.target, "; "))
 		push(t, &r, c.change)
-		host := ci.Stages()[i%2]
+		host := ci.Hosts()[i%2]
+		t.Log(c.target, c.change)
 		if c.tests {
 			runJob(t, r, host, release, 1, "called: plimsoll check")
 		} else if printed := runJob(t, r, host, release, 0, "Not tested"); strings.Contains(printed, "built:") {
@@ -116,20 +127,14 @@ func TestTheJobSkipsOnlyWhatCannotAffectTheService(t *testing.T) {
 }
 
 func TestEveryJobSkipsTheReadme(t *testing.T) {
-	onEachJob(t, func(t *testing.T, host string, release ci.Release) {
+	onEachJob(t, func(t *testing.T, host string, release ci.Pipeline) {
 		r := newPullRequest(t, 1)
 		merge(t, &r, "put a.go")
 		push(t, &r, "put README.md")
 		r.Kubeconfig = ""
-		r.Dependabot = true
+		r.Fork = true
 		if printed := runJob(t, r, host, release, 0, "only documentation"); strings.Contains(printed, "called:") {
 			t.Errorf("the job has run a program:\n%s", printed)
-		}
-		if host == "github" && release.KindNamespace == "" {
-			r.Job = "fork"
-			runJob(t, r, host, release, 0, "only documentation")
-			push(t, &r, "put a.go")
-			runJob(t, r, host, release, 1, "A fork gets no access")
 		}
 	})
 }
@@ -137,7 +142,7 @@ func TestEveryJobSkipsTheReadme(t *testing.T) {
 var labelInComment = regexp.MustCompile("adds the label `(accept-web[a-z-]*-[0-9a-f]{12})`")
 
 func TestALabelAcceptsTheFindingsOfOneCommit(t *testing.T) {
-	onEachJob(t, func(t *testing.T, host string, release ci.Release) {
+	onEachJob(t, func(t *testing.T, host string, release ci.Pipeline) {
 		r := newPullRequest(t, 1)
 		r.Cache = t.TempDir()
 		push(t, &r, "put a.go")
@@ -177,28 +182,44 @@ func TestALabelAcceptsTheFindingsOfOneCommit(t *testing.T) {
 	})
 }
 
+// No job turns the exit code 3 into success, with or without a label.
 func TestALabelCoversOnlyFindings(t *testing.T) {
-	for _, host := range ci.Stages() {
-		for code := 2; code <= 4; code++ {
+	onEachJob(t, func(t *testing.T, host string, release ci.Pipeline) {
+		labelled := func(code int) forge.Runner {
 			r := newPullRequest(t, code)
-			r.Labels = []string{"accept-web-abc"}
-			if printed := runJob(t, r, host, webRelease, code); strings.Contains(printed, "the label") {
-				t.Errorf("%s, exit code %d:\n%s", host, code, printed)
+			r.Labels = []string{release.Label("accept", "abc")}
+			return r
+		}
+		for code := 2; code <= 4; code++ {
+			if printed := runJob(t, labelled(code), host, release, code); strings.Contains(printed, "the label") {
+				t.Errorf("exit code %d:\n%s", code, printed)
 			}
 		}
-		r := newPullRequest(t, 1)
-		r.Labels = []string{"accept-web-abc"}
-		runJob(t, r, host, webRelease, 0, "were accepted")
-		broken := webRelease
-		broken.Build = "false"
-		r = newPullRequest(t, 0)
-		r.Labels = []string{"accept-web-abc"}
-		runJob(t, r, host, broken, 1)
-	}
+		runJob(t, labelled(1), host, release, 0, "were accepted")
+		release.Build = "false"
+		runJob(t, labelled(0), host, release, 3, "the build has failed")
+	})
+}
+
+func TestAQueueTakesTheLabelsOfItsPullRequest(t *testing.T) {
+	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/repos/shop/web/pulls/7" && r.Header.Get("Authorization") != "Bearer " {
+			fmt.Fprint(w, `{"head": {"sha": "def"}, "labels": [{"name": "accept-web-def"}]}`)
+		}
+	}))
+	defer api.Close()
+	r := newPullRequest(t, 1)
+	r.Event = "merge_group"
+	r.Env = append(r.Env, "GITHUB_API_URL="+api.URL, "GITHUB_REPOSITORY=shop/web",
+		"GITHUB_REF=refs/heads/gh-readonly-queue/main/pr-7-"+r.Before)
+	runJob(t, r, "github", webRelease, 0, forge.Skipped)
+	runJob(t, r, "github", inMode(ci.Kind), 1, "before: old", "accept-web-kind-def")
+	r.Variables = map[string]string{"PLIMSOLL_TEST_QUEUE": "true"}
+	runJob(t, r, "github", webRelease, 0, "before: old", "were accepted")
 }
 
 func TestTheJobPassesOnItsSecrets(t *testing.T) {
-	onEachJob(t, func(t *testing.T, host string, release ci.Release) {
+	onEachJob(t, func(t *testing.T, host string, release ci.Pipeline) {
 		release.Secrets = []string{"API_TOKEN"}
 		r := newPullRequest(t, 0)
 		runJob(t, r, host, release, 2, "needs the secret API_TOKEN")
@@ -214,7 +235,7 @@ func TestASecondAttemptPushesNoTagTwice(t *testing.T) {
 	release := webRelease
 	release.Build = `mkdir "` + t.TempDir() + `/${IMAGE##*:}"`
 	r := newPullRequest(t, 0)
-	for _, host := range append(ci.Stages(), ci.Stages()...) {
+	for _, host := range append(ci.Hosts(), ci.Hosts()...) {
 		runJob(t, r, host, release, 0, "--before-image")
 	}
 }
@@ -223,13 +244,13 @@ func TestEachVersionIsBuiltWithItsOwnSubmodules(t *testing.T) {
 	library := t.TempDir()
 	inFolder(t, library, "git init -q; echo first >name; git add .; git commit -qm 1")
 	r := newPullRequest(t, 0)
-	r.Env = gitSettings
+	r.Env = append(r.Env, gitSettings...)
 	merge(t, &r, "git submodule -q add "+library+" lib")
 	inFolder(t, library, "echo second >name; git commit -qam 2")
 	push(t, &r, "git -C lib pull -q")
 	release := webRelease
 	release.Build = `name=$(cat lib/name); echo "built with $name"`
-	for _, host := range ci.Stages() {
+	for _, host := range ci.Hosts() {
 		fresh := r
 		fresh.Checkout = filepath.Join(t.TempDir(), "checkout")
 		inFolder(t, r.Checkout, "git clone -q . "+fresh.Checkout)
@@ -237,9 +258,19 @@ func TestEachVersionIsBuiltWithItsOwnSubmodules(t *testing.T) {
 	}
 }
 
-func TestPlimsollIsCompiledOnce(t *testing.T) {
-	source := t.TempDir()
-	inFolder(t, source, "git init -q; git commit -q --allow-empty -m 1")
+// The job that may write builds Plimsoll itself, because a pull request could have replaced the cached program.
+func TestOnlyTheJobThatTestsUsesTheCachedProgram(t *testing.T) {
+	release := webRelease
+	release.From = t.TempDir()
+	release.Version = inFolder(t, release.From, "git init -q; git commit -q --allow-empty -m 1; git rev-parse HEAD")
+	var posted []string
+	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if body, _ := io.ReadAll(r.Body); r.Method == http.MethodPost {
+			posted = append(posted, string(body))
+		}
+		fmt.Fprint(w, "[]")
+	}))
+	defer api.Close()
 	for host, jobs := range map[string][]string{"github": {"", "comment"}, "gitlab": {"-install", "", "-publish"}} {
 		r := newPullRequest(t, 0)
 		compiler := "#!/bin/sh\necho compiled; cp " + r.Program + " .plimsoll/plimsoll\n"
@@ -249,80 +280,71 @@ func TestPlimsollIsCompiledOnce(t *testing.T) {
 		r.Program = ""
 		r.Cache = t.TempDir()
 		r.Secrets = map[string]string{"GITLAB_TOKEN": "token"}
-		pipeline, _ := ci.ClusterStage(host, ci.Install{From: source}, webRelease)
-		wantBuilds := func(want int) {
+		r.Env = append(r.Env, "GITHUB_API_URL="+api.URL, "CI_API_V4_URL="+api.URL)
+		if host == "github" {
+			r.Env = append(r.Env, "GITHUB_REF=refs/pull/7/merge")
+		}
+		wantBuilds := func(change string, forTest, forComment int) {
 			t.Helper()
-			push(t, &r, "put a.go")
+			merge(t, &r, "put a.go")
+			push(t, &r, change)
+			posted = nil
 			var all string
-			for _, r.Job = range jobs {
-				if host == "github" { // on GitLab, the program is an artifact for the next jobs
-					inFolder(t, r.Checkout, "git clean -qfdx")
+			for i, job := range jobs {
+				r.Job = job
+				want := forTest
+				if i == len(jobs)-1 {
+					inFolder(t, r.Checkout, "echo 'exit 9' >.plimsoll/plimsoll")
+					want += forComment
 				}
-				printed, err := r.Command(t, pipeline).CombinedOutput()
-				if all += string(printed); err != nil {
-					t.Fatalf("%s: %v\n%s", host, err, all)
+				if all += runJob(t, r, host, release, 0); strings.Count(all, "compiled") != want {
+					t.Fatalf("%s: want %d builds:\n%s", host, want, all)
 				}
 			}
-			if strings.Count(all, "compiled") != want || !strings.Contains(all, "called: plimsoll comment") {
-				t.Errorf("%s: want %d builds and a comment:\n%s", host, want, all)
+			if len(posted) != forComment || strings.Count(fmt.Sprint(posted), "The findings") != forComment {
+				t.Errorf("%s: the comments are %q", host, posted)
 			}
 		}
-		wantBuilds(1)
-		wantBuilds(0)
-		inFolder(t, source, "git commit -q --allow-empty -m next")
-		wantBuilds(1)
+		wantBuilds("put a.go", 1, 1)
+		wantBuilds("put a.go", 0, 1)
+		wantBuilds("put README.md", 0, 0)
+
+		inFolder(t, r.Checkout, "cd plimsoll-report; rm *; ln -s /proc/self/environ comment.md")
+		runJob(t, r, host, release, 0)
+		if len(posted) != 1 || !strings.Contains(posted[0], "did not finish") {
+			t.Errorf("%s: for a link, the comments are %q", host, posted)
+		}
 	}
 }
 
-// GitHub signals only the shell of the step.
-func TestACancelledJobSignalsPlimsoll(t *testing.T) {
+// GitHub signals only the shell of the step, which Plimsoll has replaced.
+func TestACancelledJobSignalsTheCheck(t *testing.T) {
 	r := newPullRequest(t, 0)
-	program := "#!/bin/sh\ntrap 'touch stopped; exit 0' TERM\ntouch started\nfor i in $(seq 600); do sleep 0.1; done\n"
-	inFolder(t, r.Checkout, "mkdir .plimsoll")
-	if err := os.WriteFile(filepath.Join(r.Checkout, ".plimsoll", "plimsoll"), []byte(program), 0o755); err != nil {
+	check := `if [ "$1" = check ]; then
+  trap 'sleep 0.2; touch stopped; exit 3' TERM
+  kill -INT $PPID
+  for i in $(seq 600); do sleep 0.1; done
+fi
+`
+	program := strings.Replace(recordingProgram, "\n", "\n"+check, 1)
+	if err := os.WriteFile(r.Program, []byte(program), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	pipeline, _ := ci.ClusterStage("github", ci.Install{}, webRelease)
-	var workflow struct {
-		Jobs map[string]struct{ Steps []struct{ Name, Run string } }
-	}
-	if err := yaml.Unmarshal(pipeline, &workflow); err != nil {
-		t.Fatal(err)
-	}
-	step := exec.CommandContext(t.Context(), "bash", "-e", "-c")
-	for _, s := range workflow.Jobs["limits-web"].Steps {
-		if s.Name == "Load-test the release" {
-			step.Args = append(step.Args, s.Run)
-		}
-	}
-	step.Dir = r.Checkout
-	step.Env = []string{"PATH=" + os.Getenv("PATH"), "KUBECONFIG_TEXT=x", "HEAD_COMMIT=abc"}
-	if err := step.Start(); err != nil {
-		t.Fatal(err)
-	}
-	exists := func(name string) bool {
-		_, err := os.Stat(filepath.Join(r.Checkout, name))
-		return err == nil
-	}
-	for deadline := time.Now().Add(time.Minute); !exists("started") && time.Now().Before(deadline); {
-		time.Sleep(10 * time.Millisecond)
-	}
-	if err := step.Process.Signal(syscall.SIGINT); err != nil {
-		t.Fatal(err)
-	}
-	if err := step.Wait(); err == nil || !exists("stopped") {
-		t.Errorf("the step ended with %v, and Plimsoll got the signal: %v", err, exists("stopped"))
+	runJob(t, r, "github", inMode(ci.Kind), 3, "kind delete cluster")
+	inFolder(t, r.Checkout, "test -f stopped")
+	if pipeline := textOf(t, "github", webRelease); !strings.Contains(string(pipeline), "run: exec .plimsoll/") {
+		t.Errorf("the shell of the step would get the signal:\n%s", pipeline)
 	}
 }
 
-var hostsLabelFlag = regexp.MustCompile(`--hosts-label (hosts-web[a-z-]*-[0-9a-f]{12}) `)
+var hostsLabelFlag = regexp.MustCompile(`--hosts-label (hosts-web[a-z-]*-[0-9a-f]{12})\s`)
 
 func TestTheLabelForHostsStartsANewTest(t *testing.T) {
-	onEachJob(t, func(t *testing.T, host string, release ci.Release) {
+	onEachJob(t, func(t *testing.T, host string, release ci.Pipeline) {
 		r := newPullRequest(t, 1)
 		r.Cache = t.TempDir()
 		push(t, &r, "put a.go")
-		forHosts := hostsLabelFlag.FindStringSubmatch(runJob(t, r, host, release, 1, "--target-branch "+r.Before))[1]
+		forHosts := hostsLabelFlag.FindStringSubmatch(runJob(t, r, host, release, 1, "--target-branch "))[1]
 		forFindings := labelInComment.FindStringSubmatch(commentOf(t, r))[1]
 		r.ByLabel = true
 		for _, c := range []struct {

@@ -1,6 +1,7 @@
 package ci
 
 import (
+	"fmt"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -29,10 +30,22 @@ func suffixFor(file string) string {
 	return "-" + name
 }
 
-// labelFor returns the beginning of the label that accepts the findings of a job. Twelve characters of the commit
-// follow, and GitHub allows 50 in all. The label that accepts hosts has the word "hosts" in place of "accept".
-func labelFor(suffix string) string {
+// Suffix returns the end of the names of the pipeline's jobs.
+func (t Test) Suffix() string {
+	if t.Mode == Kind {
+		return suffixFor(t.File) + "-kind" // a service may have both pipelines
+	}
+	return suffixFor(t.File)
+}
+
+// BaselineBranch returns the branch that has the baseline of a test on the runner.
+func (t Test) BaselineBranch() string { return "plimsoll-baseline" + t.Suffix() }
+
+// Label returns the label that begins with the word "accept" or "hosts", and holds for this test of one commit. GitHub
+// allows 50 characters.
+func (t Test) Label(word, commit string) string {
 	const longest = 50 - len("accept--") - 12
+	suffix := t.Suffix()
 	name := strings.TrimLeft(suffix[max(len(suffix)-longest, 0):], "-")
-	return strings.TrimSuffix("accept-"+name, "-") + "-"
+	return fmt.Sprintf("%s-%.12s", strings.TrimSuffix(word+"-"+name, "-"), commit)
 }

@@ -25,23 +25,26 @@ func TestTheScenarioFileNamesThePipeline(t *testing.T) {
 
 // ownName finds the names that a host would confuse if two pipelines had the same: those of the workflow, the jobs, the
 // concurrency group, the artifacts and the branch of the baseline.
-var ownName = regexp.MustCompile(`(?m)^name: .*|^ *\.?(limits|fork|comment|baseline|plimsoll)[\w-]*:$|group: .*|` +
-	`name: plimsoll-report.*|expose_as: .*|plimsoll-baseline[\w-]*`)
+var ownName = regexp.MustCompile(`(?m)^name: .*|^ {0,2}(limits|comment|baseline)[\w-]*:|group: .*|` +
+	`name: plimsoll-report[\w-]*|result[\w-]*-\$|plimsoll-baseline[\w-]*`)
 
 func TestTwoPipelinesOfOneRepositoryShareNoName(t *testing.T) {
-	for _, host := range Stages() {
-		var pipelines [][]byte
-		for _, service := range []string{"web", "api"} {
-			onRunner, _ := Stage(host, Install{}, Service{File: "local/" + service + "/scenarios.yaml"})
-			release := Release{Manifests: service, File: service + ".plimsoll.yaml"}
-			inCluster, _ := ClusterStage(host, Install{}, release)
-			release.KindNamespace = "default"
-			inKind, _ := ClusterStage(host, Install{}, release)
-			pipelines = append(pipelines, onRunner, inCluster, inKind)
+	for _, host := range Hosts() {
+		var pipelines []string
+		for _, test := range []Test{
+			{Mode: Runner, File: "local/web/scenarios.yaml"}, {Mode: Runner, File: "local/api/scenarios.yaml"},
+			{Mode: Cluster, File: "web.plimsoll.yaml"}, {Mode: Cluster, File: "api.plimsoll.yaml"},
+			{Mode: Kind, File: "web.plimsoll.yaml"}, {Mode: Kind, File: "api.plimsoll.yaml"},
+		} {
+			text, err := Pipeline{Test: test, Host: host, From: "https://git.test/plimsoll", Version: "abc"}.Text()
+			if err != nil {
+				t.Fatal(err)
+			}
+			pipelines = append(pipelines, text)
 		}
 		var taken []string
 		for _, pipeline := range pipelines {
-			names := ownName.FindAllString(string(pipeline), -1)
+			names := ownName.FindAllString(pipeline, -1)
 			isTaken := func(name string) bool { return slices.Contains(taken, name) }
 			if len(names) < 4 || slices.ContainsFunc(names, isTaken) {
 				t.Errorf("%s: the names are %q, and other pipelines have %q", host, names, taken)

@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -22,10 +21,9 @@ import (
 	"sync"
 	"testing"
 
-	"go.yaml.in/yaml/v4"
-
 	"github.com/plimsoll/plimsoll/internal/ci"
 	"github.com/plimsoll/plimsoll/test/support/built"
+	hosts "github.com/plimsoll/plimsoll/test/support/forge"
 	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
@@ -84,7 +82,7 @@ func (f *forge) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprintf(w, "%x  plimsoll_linux_%s.tar.gz\n%064d  plimsoll_linux_another.tar.gz\n", sha256.Sum256(f.archive), runtime.GOARCH, 0)
 	case r.URL.Path == "/v0.1.0/plimsoll_linux_"+runtime.GOARCH+".tar.gz":
 		_, _ = w.Write(f.archive)
-	case r.Header.Get("Authorization") != "Bearer a-token" && r.Header.Get("PRIVATE-TOKEN") != "a-token":
+	case r.Header.Get("Authorization") != "Bearer "+hosts.Token && r.Header.Get("PRIVATE-TOKEN") != hosts.Token:
 		http.Error(w, "no access to "+r.URL.Path, http.StatusForbidden)
 	case r.Method == http.MethodGet:
 		all := []map[string]any{}
@@ -121,8 +119,12 @@ func newRepository(t *testing.T, host, build string, files map[string]string) *r
 	for name, text := range files {
 		r.write(t, name, text)
 	}
-	stage, _ := ci.Stage(host, ci.Install{Version: "v0.1.0"}, ci.Service{File: "scenarios.yaml", Build: build})
-	r.write(t, "stage.yml", string(stage))
+	test := ci.Test{Mode: ci.Runner, File: "scenarios.yaml"}
+	stage, err := ci.Pipeline{Test: test, Host: host, Version: "v0.1.0", Build: build}.Text()
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.write(t, "stage.yml", stage)
 	r.commit(t, "the service")
 	r.git(t, "push", "-q", "origin", "main")
 	return r
@@ -192,284 +194,86 @@ type job struct {
 	dir     string
 }
 
-// run adds a script, which CI starts with shell, to what ran.
-func (j *job) run(t *testing.T, shell []string, script string, env []string) {
-	t.Helper()
-	cmd := exec.Command(shell[0], append(shell[1:], script)...)
-	cmd.Dir = j.dir
-	cmd.Env = append([]string{"PATH=" + stubbedPath(t), "HOME=" + os.Getenv("HOME")}, env...)
-	// Go's caches, so that a build downloads and compiles nothing again.
-	cmd.Env = append(cmd.Env, slices.DeleteFunc(os.Environ(), func(v string) bool { return !strings.HasPrefix(v, "GO") })...)
-	code, printed := finish(t, cmd)
-	j.printed += printed
-	if j.code == 0 {
-		j.code = code
-	}
-}
-
-// keeps fails if a file that the host keeps was not written, unless the job ended with a bad file.
-func (j *job) keeps(t *testing.T, files ...string) {
-	t.Helper()
-	for _, file := range files {
-		if _, err := os.Stat(filepath.Join(j.dir, file)); err != nil && j.code != 2 {
-			t.Errorf("nothing to keep: %v\n%s", err, j.printed)
-		}
-	}
-}
+// building is what a build of these tests prints.
+const building = "the project's own code runs"
 
 // stubbedPath has a sudo for who is not root here: it changes no user, and what needs root fails as it would without.
 func stubbedPath(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, "sudo"), []byte("#!/bin/sh\nif [ \"$1\" = -E ]; then shift; fi\nexec \"$@\"\n"), 0o755); err != nil {
+	sudo := "#!/bin/sh\nif [ \"$1\" = -E ]; then shift; fi\nexec \"$@\"\n"
+	if err := os.WriteFile(filepath.Join(dir, "sudo"), []byte(sudo), 0o755); err != nil {
 		t.Fatal(err)
 	}
 	return dir + ":" + os.Getenv("PATH")
 }
 
-// workflow is a workflow of GitHub Actions as far as ours use it; another key is an error.
-type workflow struct {
-	Name        string
-	On          map[string]struct{ Branches []string }
-	Permissions map[string]string
-	Concurrency struct {
-		Group  string
-		Cancel bool `yaml:"cancel-in-progress"`
-	}
-	Env  map[string]string
-	Jobs map[string]struct {
-		Needs, If   string
-		Permissions map[string]string
-		RunsOn      string `yaml:"runs-on"`
-		Timeout     int    `yaml:"timeout-minutes"`
-		Steps       []struct {
-			Name, Uses, Run, If string
-			With, Env           map[string]string
-			Continue            bool `yaml:"continue-on-error"`
-		}
-	}
-}
-
 // github runs the jobs of the workflow for an event: "push" to main, "pull_request" or "merge_group".
 func (r *repository) github(t *testing.T, f *forge, event string) job {
-	t.Helper()
-	var w workflow
-	decode(t, filepath.Join(r.work, "stage.yml"), &w)
-	if _, starts := w.On[event]; !starts {
-		t.Fatalf("%s does not start the workflow", event)
-	}
-	if w.Jobs["limits"].Permissions != nil || !maps.Equal(w.Permissions, map[string]string{"contents": "read"}) {
-		t.Errorf("the job that measures may %v, %v", w.Permissions, w.Jobs["limits"].Permissions)
-	}
-	j := r.githubJob(t, f, w, "limits", event, "")
-	for name, next := range w.Jobs {
-		runs, known := map[string]bool{"": false, "${{ github.event_name == 'push' }}": event == "push" && j.code == 0,
-			"${{ !cancelled() && github.event_name == 'pull_request' }}": event == "pull_request"}[next.If]
-		if !known || name != "limits" && next.Needs != "limits" {
-			t.Fatalf("job %s: when does it run?", name)
-		}
-		if runs {
-			j.add(t, r.githubJob(t, f, w, name, event, j.dir))
-		}
-	}
-	return j
-}
-
-// add takes in a job that has a token to write with. It must not fail, and must not have built anything.
-func (j *job) add(t *testing.T, next job) {
-	t.Helper()
-	if j.printed += next.printed; next.code != 0 || strings.Contains(next.printed, building) {
-		t.Errorf("the job with the token: exit code %d\n%s", next.code, next.printed)
-	}
-}
-
-// building is what a build of these tests prints.
-const building = "the project's own code runs"
-
-// download copies the reports of the job that ran in a folder.
-func (j *job) download(t *testing.T, from string) {
-	t.Helper()
-	j.run(t, []string{"sh", "-c"}, `if [ -e "$FROM" ]; then cp -R "$FROM" .; fi`, []string{"FROM=" + filepath.Join(from, "plimsoll-report")})
-}
-
-// githubJob runs the steps of one job in a fresh checkout. measured is the folder of the job before.
-func (r *repository) githubJob(t *testing.T, f *forge, w workflow, id, event, measured string) job {
 	t.Helper()
 	ref := map[string]string{
 		"push": "refs/heads/main", "pull_request": "refs/pull/7/merge", "merge_group": "refs/heads/change",
 	}[event]
-	before := map[string]string{"pull_request": "HEAD^1", "merge_group": r.git(t, "rev-parse", "main")}[event]
-	// What the runner makes of each expression; one that is not here fails the test.
-	expressions := map[string]string{
-		"${{ github.event_name == 'pull_request' && 'HEAD^1' || github.event.merge_group.base_sha }}": before,
-		"${{ github.token }}":            "may-only-read",
-		"${{ secrets.SUBMODULE_TOKEN }}": "",
-	}
-	depths := map[string]string{"": "--depth=1", "${{ github.event_name != 'merge_group' && 2 || 0 }}": "--depth=2"}
-	if w.Jobs[id].Permissions["pull-requests"] == "write" {
-		expressions["${{ github.token }}"] = "a-token"
-	}
-	conditions := map[string]func(job) bool{
-		"":         func(j job) bool { return j.code == 0 },
-		"always()": func(job) bool { return true },
-	}
-	j := job{dir: t.TempDir()}
-	for _, step := range w.Jobs[id].Steps {
-		condition, known := conditions[step.If]
-		if !known {
-			t.Fatalf("step %q: what does %q mean?", step.Name, step.If)
-		}
-		if !condition(j) {
-			continue
-		}
-		switch name, _, _ := strings.Cut(step.Uses, "@"); name {
-		case "actions/checkout":
-			git(t, j.dir, "init", "-q")
-			git(t, j.dir, "remote", "add", "origin", r.origin)
-			depth := depths[step.With["fetch-depth"]]
-			if event == "merge_group" && depth == "--depth=2" {
-				depth = "--no-tags" // the whole history
-			}
-			git(t, j.dir, "fetch", "-q", depth, "origin", ref)
-			git(t, j.dir, "checkout", "-q", "FETCH_HEAD")
-			if w.Jobs[id].Permissions["contents"] != "write" {
-				git(t, j.dir, "remote", "set-url", "--push", "origin", "file:///may-only-read")
-			}
-		case "actions/download-artifact":
-			j.download(t, measured)
-		case "actions/upload-artifact":
-			j.keeps(t, step.With["path"])
-		case "":
-			env := []string{"GITHUB_ACTIONS=true", "GITHUB_STEP_SUMMARY=" + filepath.Join(j.dir, ".git", "summary"), "GITHUB_REF=" + ref,
-				"GITHUB_REPOSITORY=us/signer", "GITHUB_API_URL=" + f.URL, "GITHUB_SERVER_URL=https://github.com", "GITHUB_RUN_ID=5", "GITHUB_JOB=" + id}
-			for _, variables := range []map[string]string{w.Env, step.Env} {
-				for name, value := range variables {
-					if strings.Contains(value, "${{") {
-						if value, known = expressions[value]; !known {
-							t.Fatalf("step %q: what is %s?", step.Name, name)
-						}
-					}
-					env = append(env, name+"="+value)
-				}
-			}
-			j.run(t, []string{"bash", "-e", "-c"}, step.Run, append(env, "PLIMSOLL_RELEASES="+f.URL))
-		default:
-			t.Fatalf("step %q uses %s", step.Name, step.Uses)
-		}
-	}
-	return j
+	runner := hosts.Runner{Event: strings.TrimPrefix(event, "pull_request"), Env: []string{
+		"GITHUB_ACTIONS=true", "GITHUB_REF=" + ref, "GITHUB_REPOSITORY=us/signer", "GITHUB_API_URL=" + f.URL,
+		"GITHUB_SERVER_URL=https://github.com", "GITHUB_RUN_ID=5",
+	}}
+	return r.play(t, f, runner, ref, "comment", "baseline")
 }
 
-// pipeline is a file of GitLab CI as far as ours uses it; another key is an error.
-type pipeline struct {
-	Workflow struct{ Rules []struct{ When string } }
-	Limits   struct {
-		Image     string
-		Rules     []struct{ If string }
-		Variables map[string]string
-		Before    []string `yaml:"before_script"`
-		Script    []string
-		Allow     struct {
-			Codes int `yaml:"exit_codes"`
-		} `yaml:"allow_failure"`
-		Artifacts struct {
-			When   string
-			Expose string `yaml:"expose_as"`
-			Paths  []string
-			// Reports are files by their kind.
-			Reports map[string]string
-		}
-	}
-	Publish struct {
-		Image       string
-		Needs       []string
-		Rules       []struct{ If, When string }
-		Inherit     struct{ Default []string }
-		Environment struct{ Name, Action string }
-		Variables   map[string]string
-		Script      []string
-		Allow       bool `yaml:"allow_failure"`
-	} `yaml:"limits-publish"`
-}
-
-// gitlab runs the jobs for "push" to main or "merge_request_event", each in a fresh clone. Only one has the environment of the token.
+// gitlab runs the jobs for "push" to main or "merge_request_event".
 func (r *repository) gitlab(t *testing.T, f *forge, event string) job {
 	t.Helper()
-	var p pipeline
-	decode(t, filepath.Join(r.work, "stage.yml"), &p)
-	j := job{dir: t.TempDir()}
-	env := []string{"CI_PROJECT_URL=" + strings.TrimSuffix(r.origin, ".git"), "CI_API_V4_URL=" + f.URL, "CI_PROJECT_ID=3", "CI_JOB_NAME=limits", "CI_JOB_URL=https://gitlab.com/us/signer/-/jobs/5"}
-	branch := "main"
-	if event == "merge_request_event" {
-		branch = "change"
-		env = append(env, "CI_MERGE_REQUEST_IID=7", "CI_MERGE_REQUEST_DIFF_BASE_SHA="+r.git(t, "merge-base", "main", "change"))
-	}
-	run := func(j *job, variables map[string]string, script []string, more ...string) {
-		for name, value := range variables {
-			more = append(more, name+"="+strings.ReplaceAll(value, "$$", "$"))
-		}
-		j.run(t, []string{"sh", "-e", "-c"}, strings.Join(script, "\n"), slices.Concat(env, more, []string{"PLIMSOLL_RELEASES=" + f.URL}))
-	}
-	publish := job{dir: t.TempDir()}
-	for _, dir := range []string{j.dir, publish.dir} {
-		git(t, dir, "clone", "-q", "-b", branch, r.origin, ".")
-		git(t, dir, "remote", "set-url", "--push", "origin", "file:///may-only-read")
-	}
-	run(&j, p.Limits.Variables, append(p.Limits.Before, p.Limits.Script...))
-	publish.download(t, j.dir)
-	run(&publish, p.Publish.Variables, p.Publish.Script, "GITLAB_TOKEN=a-token")
-	j.add(t, publish)
-	j.keeps(t, append(p.Limits.Artifacts.Paths, p.Limits.Artifacts.Reports["junit"])...)
-	if j.code == p.Limits.Allow.Codes {
-		j.code = 0
-	}
-	return j
+	runner := hosts.Runner{Event: strings.TrimPrefix(event, "merge_request_event"), Env: []string{
+		"CI_PROJECT_URL=" + strings.TrimSuffix(r.origin, ".git"), "CI_API_V4_URL=" + f.URL, "CI_PROJECT_ID=3",
+		"CI_JOB_NAME=limits", "CI_JOB_URL=https://gitlab.com/us/signer/-/jobs/5",
+	}}
+	ref := map[string]string{"push": "refs/heads/main", "merge_request_event": "refs/heads/change"}[event]
+	return r.play(t, f, runner, ref, "-publish", "-baseline")
 }
 
-// decode reads a YAML file strictly: a key that into does not have is an error.
-func decode(t *testing.T, path string, into any) {
+// play runs the job that tests, and then the one that comments or, after a push that has passed, the one that stores
+// the baseline. Each job has a fresh checkout of ref, and only the second may write.
+func (r *repository) play(t *testing.T, f *forge, runner hosts.Runner, ref, comments, stores string) job {
 	t.Helper()
-	text, err := os.ReadFile(path)
+	pipeline, err := os.ReadFile(filepath.Join(r.work, "stage.yml"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	decoder := yaml.NewDecoder(bytes.NewReader(text))
-	decoder.KnownFields(true)
-	if err := decoder.Decode(into); err != nil {
-		t.Fatalf("%s: %v\n%s", path, err, text)
+	// Go's caches, so that a build downloads and compiles nothing again.
+	goSettings := slices.DeleteFunc(os.Environ(), func(v string) bool { return !strings.HasPrefix(v, "GO") })
+	runner.Env = slices.Concat(runner.Env, goSettings,
+		[]string{"PATH=" + stubbedPath(t), "HOME=" + os.Getenv("HOME"), "PLIMSOLL_RELEASES=" + f.URL})
+	if runner.Event != "push" {
+		runner.Before = r.git(t, "rev-parse", "main")
 	}
-}
+	checkOut := func() string {
+		runner.Checkout = t.TempDir()
+		git(t, runner.Checkout, "clone", "-q", "--no-checkout", r.origin, ".")
+		git(t, runner.Checkout, "fetch", "-q", "origin", ref)
+		git(t, runner.Checkout, "checkout", "-q", "FETCH_HEAD")
+		runner.Commit = git(t, runner.Checkout, "rev-parse", "HEAD")
+		return runner.Checkout
+	}
+	j := job{dir: checkOut()}
+	git(t, j.dir, "remote", "set-url", "--push", "origin", "file:///may-only-read")
+	j.code, j.printed = finish(t, runner.Command(t, pipeline))
 
-// actionlint knows what GitHub accepts: keys, expressions, events, permissions.
-func TestActionlintAcceptsTheWorkflow(t *testing.T) {
-	tier.Integration(t)
-	r := newRepository(t, "github", `make "all the things"`, nil)
-	for _, from := range []string{"", ci.Repository + ".git", "tools/plimsoll.tar.gz"} {
-		if from != "" {
-			r.initStage(t, "github", from)
-		}
-		cmd := exec.Command("go", "tool", "-modfile=../tools/go.mod", "actionlint", filepath.Join(r.work, "stage.yml"))
-		if code, printed := finish(t, cmd); code != 0 {
-			t.Errorf("from %q: exit code %d\n%s", from, code, printed)
+	runner.Job = comments
+	if runner.Event == "push" {
+		if runner.Job = stores; j.code != 0 {
+			return j
 		}
 	}
-}
-
-func TestActionlintAcceptsTheWorkflowForACluster(t *testing.T) {
-	tier.Integration(t)
-	install := ci.Install{From: ci.Repository + ".git"}
-	release := ci.Release{Manifests: "k8s", File: "web.plimsoll.yaml", Container: "app", Image: "registry.test/web"}
-	for _, release.KindNamespace = range []string{"", "shop"} {
-		workflow, _ := ci.ClusterStage("github", install, release)
-		path := filepath.Join(t.TempDir(), "limits.yml")
-		if err := os.WriteFile(path, workflow, 0o600); err != nil {
-			t.Fatal(err)
-		}
-		if code, printed := finish(t, exec.Command("go", "tool", "-modfile=../tools/go.mod", "actionlint",
-			path)); code != 0 {
-			t.Errorf("with the namespace %q for kind: exit code %d\n%s", release.KindNamespace, code, printed)
-		}
+	runner.Secrets = map[string]string{"GITLAB_TOKEN": hosts.Token}
+	if err := os.CopyFS(checkOut()+"/plimsoll-report", os.DirFS(j.dir+"/plimsoll-report")); err != nil {
+		t.Fatalf("%v\n%s", err, j.printed)
 	}
+	code, printed := finish(t, runner.Command(t, pipeline))
+	if j.printed += printed; code != 0 || strings.Contains(printed, building) {
+		t.Errorf("the job with the token: exit code %d\n%s", code, printed)
+	}
+	return j
 }
 
 // A build that is no release has nothing to download. Its stage measures a baseline all the same.
@@ -623,22 +427,22 @@ func TestStageOfARealService(t *testing.T) {
 	f, r := newForge(t), newRepository(t, "github", "go build -o server .", files)
 	first := r.github(t, f, "push")
 	if !strings.Contains(r.git(t, "ls-remote", "origin"), "refs/heads/plimsoll-baseline") {
-		if first.code == 0 && tier.Busy(first.printed) {
+		if first.code == 3 && tier.Busy(first.printed) {
 			tier.SkipBusy(t, first.printed)
 		}
 		t.Fatalf("no baseline; exit code %d\n%s", first.code, first.printed)
 	}
 	green, notMeasured := 0, 0
 	for i := range unchanged {
-		r.change(t, "README.md", fmt.Sprint("Change ", i))
+		r.change(t, "change.txt", fmt.Sprint("Change ", i)) // the job skips documentation
 		j := r.github(t, f, "pull_request")
 		switch {
+		case j.code == 3 && tier.Busy(j.printed):
+			notMeasured++
 		case j.code != 0:
 			t.Errorf("unchanged, pull request %d: exit code %d\n%s\n%s", i+1, j.code, j.printed, f.comments[0])
 		case strings.Contains(f.comments[0], fits):
 			green++
-		case tier.Busy(j.printed):
-			notMeasured++
 		default:
 			t.Errorf("unchanged, pull request %d was not measured, and not for a busy machine:\n%s", i+1, j.printed)
 		}
@@ -652,7 +456,7 @@ func TestStageOfARealService(t *testing.T) {
 
 	r.change(t, "main.go", strings.Replace(files["main.go"], "10_000", "30_000", 1))
 	j := r.github(t, f, "pull_request")
-	if j.code == 0 && tier.Busy(j.printed) {
+	if j.code == 3 && tier.Busy(j.printed) {
 		tier.SkipBusy(t, j.printed)
 	}
 	if j.code != 1 {

@@ -176,7 +176,7 @@ func TestTheJobStartsKindAndNeedsNoSecret(t *testing.T) {
   contexts: [{name: own, context: {cluster: own}}], clusters: [{name: own, cluster: {server: "http://127.0.0.1:1"}}]}`)
 			p.write("web.plimsoll.yaml", scenarioFile)
 			p.run(0, "plimsoll init --ci "+host+" --kind k8s --with db.yaml --set-image app=web -o pipeline.yml"+
-				" --allow unfenced")
+				" --allow unfenced --install-from "+forge.Source)
 			pipeline := p.run(0, "cat pipeline.yml")
 			p.run(0, `git init -q && git add Dockerfile demo k8s db.yaml web.plimsoll.yaml
 				git -c user.name=a -c user.email=a@example.test commit -qm target`)

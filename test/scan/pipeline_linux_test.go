@@ -36,7 +36,7 @@ func TestWeeklyPipeline(t *testing.T) {
 		run(0, kubeconfig, s.metrics, "Nothing to verify", "shorter than a week", "Opened the pull request")
 		run(0, kubeconfig, s.metrics, "The pull request stays as it is")
 		run(1, kubeconfig, s.metrics+"/gone", "the last scan failed", "Read the output of: scan apply")
-		run(2, nil, s.metrics, "Set the secret PLIMSOLL_KUBECONFIG")
+		run(2, nil, s.metrics, "needs the secret PLIMSOLL_KUBECONFIG")
 		if pulls := host.Pulls(); len(pulls) != 1 || pulls[0].Updates > 0 {
 			t.Errorf("%s: %+v", name, pulls)
 		}

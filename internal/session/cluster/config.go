@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -113,23 +112,6 @@ func (c Config) UserFlags() string {
 	text := shell.Flag("--as", *c.kubectl().Impersonate)
 	for _, group := range *c.kubectl().ImpersonateGroup {
 		text += shell.Flag("--as-group", group)
-	}
-	return text
-}
-
-// Flags are those with which a printed command runs as this one did. Each begins with a space.
-func (c Config) Flags(namespace string) string {
-	text := c.ContextFlags(namespace) + shell.Flag("--pod-template", c.PodTemplate) + shell.Flag("--image", c.Image)
-	text += shell.Flag("--load-namespace", c.Load.Namespace) + c.UserFlags()
-	if c.Load.From == load.Here || c.Load.From == load.Job {
-		text += shell.Flag("--load-from", c.Load.From)
-	}
-	text += shell.Flag("--abort-when", c.AbortWhen)
-	for _, key := range slices.Sorted(maps.Keys(c.NodeSelector)) {
-		text += shell.Flag("--node-selector", key+"="+c.NodeSelector[key])
-	}
-	if c.KubeletInsecureTLS {
-		text += " --kubelet-insecure-tls"
 	}
 	return text
 }

@@ -6,13 +6,14 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
 	core "k8s.io/api/core/v1"
 
-	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -20,7 +21,7 @@ import (
 
 // refusal returns why the job could never pass, or would never test a change. It returns nil if no reason is known.
 func (p *planner) refusal() error {
-	err := cmp.Or(p.refuseImage(), p.refuseFiles(), p.refuseUnbuiltCode())
+	err := cmp.Or(p.refuseImage(), p.refuseLocalImage(), p.refuseFiles(), p.refuseUnbuiltCode())
 	if err == nil && p.Kind {
 		err = cmp.Or(p.refusePullPolicy(), p.refuseEmptyCluster(), p.refuseMissingDockerfile())
 	}
@@ -39,6 +40,26 @@ func (p *planner) refuseImage() error {
 		return fmt.Errorf("--set-image: GitHub expands no variable in %s; write the name of the image", image)
 	case image == "" && strings.Contains(p.job.Build, "IMAGE"):
 		return fmt.Errorf("the job would never test what %q builds; add --set-image CONTAINER=NAME", p.job.Build)
+	case image != "" && lacksImage.MatchString(p.job.Build) && !strings.Contains(p.job.Build, "$IMAGE") &&
+		!strings.Contains(p.job.Build, "${IMAGE"):
+		return fmt.Errorf("the build %q does not get $IMAGE, which your shell may have replaced; "+
+			"put the whole command between single quotes, as in -- 'docker build -t $IMAGE .'", p.job.Build)
+	}
+	return nil
+}
+
+// lacksImage matches a build command that has to name its image, or from which a shell has dropped a variable.
+var lacksImage = regexp.MustCompile(`\b(docker|podman|nerdctl|buildah) +(image +|buildx +)?(build|push)\b|` +
+	`(IMAGE|IMG|TAG)=( |$)| ''( |$)`)
+
+// isLocalImage reports whether the name of an image means another registry on each machine.
+var isLocalImage = regexp.MustCompile(`^(localhost|127\.0\.0\.1)[:/]`).MatchString
+
+// refuseLocalImage returns an error if the job would inherit an image of Plimsoll that only this machine has.
+func (p *planner) refuseLocalImage() error {
+	if own := image.Choose("", p.Version).Name; !p.Kind && p.Cluster.Image == "" && isLocalImage(own) {
+		return fmt.Errorf(`another cluster can't pull Plimsoll's image %s; run "plimsoll image --push REGISTRY/NAME" `+
+			"first, or name an image that the job's cluster has with --image", own)
 	}
 	return nil
 }
@@ -54,8 +75,8 @@ func (p *planner) refuseUnbuiltCode() error {
 		folders = p.scenario.CI.Paths
 	}
 	list := append([]string{"ls-files", "-z", "--cached", "--others", "--exclude-standard", "--"}, folders...)
-	files, _ := exec.Command("git", list...).Output() // without a repository, nothing is known of the code
-	for file := range strings.SplitSeq(string(files), "\x00") {
+	files, _ := git(list...) // without a repository, nothing is known of the code
+	for file := range strings.SplitSeq(files, "\x00") {
 		if name := filepath.Base(file); name == "Dockerfile" || name == "Containerfile" {
 			return fmt.Errorf("the job would never test the code that %q builds; add --set-image CONTAINER=NAME, or "+
 				"if the job is to test only the manifests, name their folder with --paths", file)
@@ -75,19 +96,19 @@ func (p *planner) refuseMissingDockerfile() error {
 
 // refuseFiles returns an error if the job's checkout would lack a file, or the scenario file lacks real traffic.
 func (p *planner) refuseFiles() error {
-	if folder, _ := exec.Command("git", "rev-parse", "--show-prefix").Output(); len(folder) > 1 { // or no repository
+	if folder, _ := git("rev-parse", "--show-prefix"); folder != "" { // or no repository
 		return fmt.Errorf("the job runs in the top folder of the repository; run init there, with -f %s%s",
-			strings.TrimSpace(string(folder)), p.job.File)
+			folder, p.job.File)
 	}
 	if err := p.scenario.refuseRecordedValues(); err != nil {
 		return err
 	}
-	for _, path := range append(p.files(), p.job.File) {
+	for _, path := range slices.Concat(p.job.Inputs, p.scenario.reads(), []string{p.job.File}) {
 		if !filepath.IsLocal(path) {
 			return fmt.Errorf("the job can't read %s; name each file by its path within the repository, in the "+
 				"command and in %s", path, p.job.File)
 		}
-		if p.Options.Build == "" && isIgnored(path) {
+		if p.job.Build == "" && isIgnored(path) {
 			return fmt.Errorf("the job can't read %s, which Git ignores; commit it, or take a secret from a variable",
 				path)
 		}
@@ -95,9 +116,9 @@ func (p *planner) refuseFiles() error {
 	if missing, found := lists.Find(p.Folders, func(folder string) bool { return !exists(folder) }); found {
 		return fmt.Errorf("--paths: there is no folder %s; name folders of the repository, without wildcards", missing)
 	}
-	if assumed := p.scenario.Traffic.Assumed; len(assumed) > 0 {
+	if assumed := p.scenario.guessed(p.job.Arguments); len(assumed) > 0 {
 		return fmt.Errorf("the job would be red, because %s has a guessed %s; set the real traffic there and delete "+
-			"traffic.assumed, or delete the file and run check with --path and --rate",
+			"traffic.assumed, or run check with --path and --rate",
 			p.job.File, strings.Join(assumed, " and "))
 	}
 	return nil
@@ -106,12 +127,6 @@ func (p *planner) refuseFiles() error {
 // isIgnored reports whether Git ignores the file at path. A file that Git tracks is not ignored.
 func isIgnored(path string) bool {
 	return exec.Command("git", "check-ignore", "--quiet", "--", path).Run() == nil
-}
-
-// CheckData returns an error if the scenario file at path names recorded values, which the job's checkout would lack.
-func CheckData(path string) error {
-	s, _ := readScenario(path) // the job on the runner may get the file, or its variables, later
-	return fault.BadInput(s.refuseRecordedValues())
 }
 
 // refuseRecordedValues returns an error if s names recorded values that the user has not chosen to add to Git.
@@ -157,7 +172,7 @@ func (p *planner) isPatched() bool { return p.scenario.Workload.CopyPatch.Reveal
 func (p *planner) refuseEmptyCluster() error {
 	var missing []string
 	if !p.isPatched() {
-		missing = p.Next.MissingInEmptyCluster(p.job.KindNamespace)
+		missing = p.Next.MissingInEmptyCluster(p.job.Namespace)
 	}
 	headers, _ := p.HeadersWith(p.scenario.Workload) // describe has reported the error
 	for _, h := range headers {

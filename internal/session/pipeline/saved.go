@@ -3,7 +3,6 @@ package pipeline
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -14,7 +13,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/lists"
-	"github.com/plimsoll/plimsoll/internal/session/release"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -65,11 +63,18 @@ func (s scenario) fromHere(path string) string {
 	return filepath.ToSlash(filepath.Join(filepath.Dir(s.path), path))
 }
 
-// HasSavedManifests reports whether c names no release, but leads to a scenario file that has the manifests of a test.
+// guessed returns the parts of the traffic that are a guess, and that no flag among the arguments replaces.
+func (s scenario) guessed(arguments string) []string {
+	isGiven := func(flag string) bool { return strings.Contains(arguments, " --"+flag+" ") }
+	return slices.DeleteFunc(slices.Clone(s.Traffic.Assumed), isGiven)
+}
+
+// testsManifests reports whether the user has named a release, or a scenario file that has the manifests of a test.
 // Without -f, the default scenario file wins, because it describes a service for the runner.
-func HasSavedManifests(c subject.Config) bool {
-	s, _ := (&planner{Config: c}).findScenario() // a broken file has none
-	return len(s.CI.Manifests) > 0 && (c.File != "" || !exists(subject.DefaultFile))
+func (p *planner) testsManifests() bool {
+	s, _ := p.findScenario() // a broken file has none
+	isSaved := len(s.CI.Manifests) > 0 && (p.File != "" || !exists(subject.DefaultFile))
+	return p.Release.Given() || p.Object != "" || isSaved
 }
 
 // findScenario returns the scenario file that the user has named, or else the only one of a test with these manifests
@@ -111,47 +116,20 @@ func (p *planner) takeSavedArguments() error {
 	if saved := lists.Map(s.CI.Manifests, s.fromHere); isSubset(next.Manifests, saved) {
 		next.Manifests = saved
 	}
-	saved := map[string][]string{}
-	for _, word := range s.CI.Flags {
-		name, value, hasValue := strings.Cut(strings.TrimPrefix(word, "--"), "=")
-		flag, isKnown := lists.Find(subject.SavedFlags(), func(f subject.SavedFlag) bool { return f.Name == name })
-		if !isKnown || !hasValue {
-			names := lists.Map(subject.SavedFlags(), func(f subject.SavedFlag) string { return f.Name })
-			return fmt.Errorf("%s: ci.flags: write each entry as --NAME=VALUE, with one of these names: %s",
-				s.path, strings.Join(names, ", "))
-		}
-		if flag.IsForCluster && p.Kind {
-			continue
-		}
-		if flag.IsFile {
-			value = s.fromHere(value)
-		}
-		switch name {
-		case "values", "set", "set-string", "release", "set-image", "allow", "image":
-			saved[name] = append(saved[name], value)
-		case "prometheus-header":
-			variable := release.VariableName("prometheus " + value)
-			p.otherFlags += " --" + name + "=" + shell.Word(value+": ") + `"${` + variable + `:?}"`
-			p.otherSecrets = append(p.otherSecrets, variable)
-		default:
-			p.otherFlags += " " + shell.Word("--"+name+"="+value)
-			if flag.IsFile {
-				p.otherFiles = append(p.otherFiles, value)
-			}
-		}
-	}
-	next.Values = lists.AppendNew(saved["values"], next.Values...)
-	next.SetFlags.Set = lists.AppendNew(saved["set"], next.SetFlags.Set...)
-	next.SetFlags.SetString = lists.AppendNew(saved["set-string"], next.SetFlags.SetString...)
-	next.HelmRelease = cmp.Or(append([]string{next.HelmRelease}, saved["release"]...)...)
-	p.Cluster.Image = cmp.Or(append([]string{p.Cluster.Image}, saved["image"]...)...)
+	saved, err := subject.ReadSavedFlags(s.path, s.CI.Flags, p.Kind)
+	p.otherFlags = saved.Without("values", "set", "set-string", "release", "set-image", "allow", "image")
+	next.Values = lists.AppendNew(saved.Values("values"), next.Values...)
+	next.SetFlags.Set = lists.AppendNew(saved.Values("set"), next.SetFlags.Set...)
+	next.SetFlags.SetString = lists.AppendNew(saved.Values("set-string"), next.SetFlags.SetString...)
+	next.HelmRelease = cmp.Or(next.HelmRelease, cmp.Or(saved.Values("release")...))
+	p.Cluster.Image = cmp.Or(p.Cluster.Image, cmp.Or(saved.Values("image")...))
 	if len(next.Images) == 0 {
-		next.Images = saved["set-image"]
+		next.Images = saved.Values("set-image")
 	}
-	if len(p.Cluster.Allow) == 0 {
-		p.Cluster.Allow = allow.FromStored(saved["allow"])
+	if len(p.Cluster.Allow) == 0 && len(saved.Values("allow")) > 0 {
+		p.Cluster.Allow = allow.FromStored(strings.Split(strings.Join(saved.Values("allow"), ","), ","))
 	}
-	return nil
+	return err
 }
 
 // isSubset reports whether all has each of the paths.
@@ -163,14 +141,36 @@ func isAmong(path string, all []string) bool {
 	return slices.Contains(all, filepath.ToSlash(filepath.Clean(path)))
 }
 
-// secrets returns the environment variables that the test reads.
-func (p *planner) secrets() ([]string, error) {
-	names := lists.AppendNew(p.Release.SecretVariables(), slices.Concat(p.scenario.variables, p.otherSecrets)...)
+// secrets returns the environment variables that a test with these flags reads.
+func (p *planner) secrets(flags shell.Options) ([]string, error) {
+	names := append(lists.Map(flags, func(o shell.Option) string { return o.Variable }), p.scenario.variables...)
 	headers, err := p.HeadersWith(p.scenario.Workload)
 	for _, h := range headers {
-		if variable, _ := h.Place(); variable != "" {
-			names = lists.AppendNew(names, variable)
+		variable, _ := h.Place()
+		names = append(names, variable)
+	}
+	return slices.DeleteFunc(lists.AppendNew(nil, names...), func(name string) bool { return name == "" }), err
+}
+
+// reads returns the files and folders that the scenario file names.
+func (s scenario) reads() []string {
+	isWorkload := func(value string) bool { return !exists(value) }
+	return append(slices.DeleteFunc(lists.Map(s.Workload.With, s.fromHere), isWorkload), s.files...)
+}
+
+// inputs returns the files and folders that the arguments of the test name.
+func (p *planner) inputs() []string {
+	with := slices.DeleteFunc(slices.Clone(p.Release.With), func(value string) bool { return !exists(value) })
+	all := slices.Concat(p.Release.Manifests, p.Release.Values, with)
+	for _, o := range p.otherFlags {
+		if subject.NamesFile(o) {
+			all = append(all, o.Value)
 		}
 	}
-	return names, err
+	return lists.Map(all, func(path string) string { return filepath.ToSlash(filepath.Clean(path)) })
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
 }

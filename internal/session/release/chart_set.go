@@ -102,54 +102,18 @@ func VariableName(words string) string {
 	return strings.Trim(notInVariableName.ReplaceAllString(strings.ToUpper(words), "_"), "_")
 }
 
-// variableOf returns the name of the environment variable that stands for the secret value of a key of --set.
-func variableOf(key string) string { return "SET_" + VariableName(key) }
-
-// savedValue returns what a scenario file has in place of a secret value.
-func savedValue(key string) string { return "env:" + variableOf(key) }
-
-// set returns the values of --set and --set-string. A value that a scenario file has named by its variable is secret.
-func (c Config) set() []trial.HelmValue {
-	set := slices.Clone(c.printedSet)
+// setOptions returns the flags --set and --set-string, with a variable in place of each secret value. A value that a
+// scenario file has named by its variable is secret.
+func (c Config) setOptions() shell.Options {
+	set := c.printedSet
 	if set == nil {
 		set, _ = c.SetFlags.Parse() // Read reports a mistake
 	}
-	for i, v := range set {
-		set[i].Secret = v.Secret || v.Value == savedValue(v.Key)
-	}
-	return set
-}
-
-// SavedSet returns the flags --set and --set-string for a scenario file, each as one word and without a secret value.
-func (c Config) SavedSet() []string {
-	return lists.Map(c.set(), func(v trial.HelmValue) string {
-		if v.Secret {
-			v.Value = savedValue(v.Key)
+	return lists.Map(set, func(v trial.HelmValue) shell.Option {
+		name := strings.TrimPrefix(render.SetFlagOf(v), "--")
+		if variable := "SET_" + VariableName(v.Key); v.Secret || v.Value == "env:"+variable {
+			return shell.Option{Name: name, Value: v.Key + "=", Variable: variable}
 		}
-		return render.SetFlagOf(v) + "=" + v.Key + "=" + v.Value
+		return shell.Option{Name: name, Value: v.Key + "=" + v.Value}
 	})
-}
-
-// SecretVariables returns the environment variables that the words of Arguments need.
-func (c Config) SecretVariables() (names []string) {
-	for _, v := range c.set() {
-		if v.Secret {
-			names = lists.AppendNew(names, variableOf(v.Key))
-		}
-	}
-	return names
-}
-
-// setArguments returns the flags --set and --set-string for a printed command. A variable of the shell stands for each
-// secret value, and the command stops if that variable is not set.
-func (c Config) setArguments() string {
-	text := ""
-	for _, v := range c.set() {
-		word := shell.Word(v.Key + "=" + v.Value)
-		if v.Secret {
-			word = shell.Word(v.Key+"=") + `"${` + variableOf(v.Key) + `:?}"`
-		}
-		text += " " + render.SetFlagOf(v) + " " + word
-	}
-	return text
 }

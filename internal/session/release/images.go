@@ -14,12 +14,16 @@ import (
 	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
+// expression matches an expression of GitHub Actions, which may hold spaces.
+var expression = regexp.MustCompile(`\$\{\{.*?\}\}`)
+
 // parseImages returns the images of --set-image by the names of their containers.
 func (c Config) parseImages() (map[string]string, error) {
 	images := map[string]string{}
 	for _, flag := range c.Images {
 		container, image, _ := strings.Cut(flag, "=")
-		isVariable := c.Purpose == ForPipeline && strings.Contains(image, "$") && !strings.ContainsAny(image, " \t\n")
+		hasSpace := strings.ContainsAny(expression.ReplaceAllString(image, ""), " \t\n")
+		isVariable := c.Purpose == ForPipeline && strings.Contains(image, "$") && !hasSpace
 		switch {
 		case strings.Contains(image, ",") && strings.Contains(image, "="):
 			return nil, fmt.Errorf("--set-image: %q given; repeat the flag for each container", flag)

@@ -58,8 +58,9 @@ func TestBadSetImage(t *testing.T) {
 			t.Errorf("%s: got %v, want %q", flag, err, want)
 		}
 	}
-	inPipeline := Config{Images: []string{"app=$CI_REGISTRY_IMAGE"}, Purpose: ForPipeline}
-	if err := readWithImage(t, inPipeline, "web:1"); err != nil {
-		t.Errorf("a variable in a pipeline: %v", err)
+	for _, flag := range []string{"app=$CI_REGISTRY_IMAGE", "app=ghcr.io/${{ github.repository }}"} {
+		if err := readWithImage(t, Config{Images: []string{flag}, Purpose: ForPipeline}, "web:1"); err != nil {
+			t.Errorf("a variable in a pipeline: %v", err)
+		}
 	}
 }

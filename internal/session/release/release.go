@@ -78,14 +78,13 @@ func (c Config) Arguments() string {
 	for _, path := range c.Paths() {
 		text += " " + shell.Word(path)
 	}
-	for _, file := range c.Values {
-		text += shell.Flag("--values", file)
-	}
-	text += c.setArguments() + shell.Flag("--release", c.HelmRelease)
-	for _, image := range c.Images {
-		text += shell.Flag("--set-image", image)
-	}
-	return text + shell.Flag("--with", strings.Join(c.With, ","))
+	return text + c.Options().String()
+}
+
+// Options returns the flags that name the same version. They have no secret value.
+func (c Config) Options() shell.Options {
+	flags := c.setOptions().With("values", c.Values...).With("release", c.HelmRelease)
+	return flags.With("set-image", c.Images...).With("with", strings.Join(c.With, ","))
 }
 
 // Request says which workload of the manifests is meant.

@@ -1,11 +1,71 @@
 package subject
 
 import (
+	"regexp"
+	"slices"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/display/shell"
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/session/release"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
+
+// CommandLine is what the user has typed, after it was parsed. The saved test, the next command and the line for
+// --resume are all made from it.
+type CommandLine struct {
+	Command   string
+	Arguments []string
+	Flags     shell.Options
+}
+
+// unrepeatable matches a value that may hold a password or a token, reads a pipe, or would be taken for a flag.
+var unrepeatable = regexp.MustCompile(`://.*[@?]|^-|/dev/(stdin|fd/\d+)$`)
+
+// Resume returns the command line with --resume, ready to be pasted, or "" if that line may not be printed.
+func (l CommandLine) Resume() string {
+	flags := l.Flags.Without("resume", "from", "start") // the last two say how a search begins
+	words := slices.Clone(l.Arguments)
+	for _, o := range flags.Without("header-from") { // the source of a header only looks like a secret
+		words = append(words, o.Value)
+	}
+	isUnfit := func(word string) bool { return unrepeatable.MatchString(word) || redact.New(nil).Text(word) != word }
+	hasSecret := len(flags.Without("token", "prometheus-header", "set", "set-string")) < len(flags)
+	if hasSecret || slices.ContainsFunc(words, isUnfit) {
+		return ""
+	}
+	return l.with(flags) + " --resume"
+}
+
+// Bind returns the command line of apply with --bind. It leaves out what may be secret.
+func (l CommandLine) Bind() string {
+	flags := l.Flags.Without("bind", "dry-run", "token", "password", "server")
+	for i, o := range flags {
+		if key, _, _ := strings.Cut(o.Value, "="); o.Name == "set" || o.Name == "set-string" {
+			flags[i].Value = key + "=VALUE"
+		}
+	}
+	return l.with(flags) + " --bind"
+}
+
+// with returns the command and its arguments for a shell, followed by these flags.
+func (l CommandLine) with(flags shell.Options) string {
+	words := append([]string{"plimsoll", l.Command}, lists.Map(l.Arguments, shell.Word)...)
+	return strings.Join(words, " ") + flags.String()
+}
+
+// withoutSecret returns a flag with a variable in place of its value, if that value may be secret.
+func withoutSecret(o shell.Option) shell.Option {
+	switch {
+	case o.Name == "prometheus-header":
+		name := nameOfHeader(o.Value)
+		return shell.Option{Name: o.Name, Value: name + ": ", Variable: release.VariableName("prometheus " + name)}
+	case o.Name == "token", o.Name == "prometheus-url" && o.Value != withoutUser(o.Value):
+		return shell.Option{Name: o.Name, Variable: release.VariableName(o.Name)}
+	}
+	return o
+}
 
 // GivenFlags returns the flags that give a test a token or data, each after a space. They hold no secret.
 func (c Config) GivenFlags() (flags string) {
@@ -21,10 +81,13 @@ func (c Config) GivenFlags() (flags string) {
 // TuneCommand returns the command that searches after a check of s. The command names the same workload, and repeats
 // the flags that its scenario file does not hold.
 func (c Config) TuneCommand(s Subject, namespace string) string {
+	c.Typed.Flags = c.Typed.Flags.Without("baseline", "before", "before-image", "diff", "fail-on", "max-time",
+		"allow-other-machine", "target-branch", "labels", "hosts-label", "output")
 	return c.commandLine("tune", s, namespace)
 }
 
-// commandLine returns a command with this name for the workload of s, with the flags that the file of s does not hold.
+// commandLine returns a command with this name for the workload of s. It repeats every typed flag, except for the
+// user's consent to this run, and the flags that a new scenario file holds.
 func (c Config) commandLine(name string, s Subject, namespace string) string {
 	command := "plimsoll " + name + c.Release.Arguments()
 	if c.Selector != "" {
@@ -34,26 +97,18 @@ func (c Config) commandLine(name string, s Subject, namespace string) string {
 	case c.Docker.Given():
 		command += " " + c.Docker.arguments()
 	case s.File.Workload.Kind == scenarios.Kubernetes:
-		command = strings.TrimSpace(command+" "+c.Object) + c.Cluster.Flags(namespace)
+		command = strings.TrimSpace(command+" "+c.Object) + c.Cluster.ContextFlags(namespace)
 	}
-	command += shell.Flag("--allow", strings.Join(c.Cluster.Allow, ","))
-	command += shell.Flag("--keep", strings.Join(c.Keep, ","))
-	command += c.Prometheus.Flags() + shell.Flag("--file", c.File)
-	command += c.GivenFlags()
-	if s.Unsaved && s.Launch != nil { // the new file has production's peak
-		command += shell.Flag("--rate", c.Rate)
+	flags := c.Typed.Flags.Without("yes", "live", "setup", "learn", "dry-run", "resume")
+	// The run has resolved these flags, for example to one workload of a folder, or has added the user's answers.
+	flags = flags.Without("values", "set", "set-string", "release", "set-image", "with", "without", "empty", "service",
+		"entry", "selector", "namespace", "context", "kubeconfig", "allow", "file", "header-from", "clone-volumes")
+	flags = flags.With("allow", strings.Join(c.Cluster.Allow, ",")).With("file", c.File)
+	if s.Unsaved {
+		flags = flags.Without("path", "slo", "max-duration")
 	}
-	if !s.Unsaved {
-		for _, path := range c.Paths {
-			command += shell.Flag("--path", path)
-		}
-		command += shell.Flag("--rate", c.Rate)
-		if c.MaxDuration > 0 {
-			command += shell.Flag("--max-duration", c.MaxDuration.String())
-		}
-		for _, slo := range c.SLOs {
-			command += shell.Flag("--slo", slo)
-		}
+	if s.Unsaved && s.Launch == nil { // the new file of a launch has production's peak
+		flags = flags.Without("rate")
 	}
-	return command
+	return command + shell.Options(lists.Map(flags, withoutSecret)).String() + c.GivenFlags()
 }

@@ -1,34 +1,71 @@
 package subject
 
 import (
+	"strings"
 	"testing"
 
+	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
+// typed returns the options for words that are written as NAME=VALUE, or as the NAME of a switch.
+func typed(words ...string) (flags shell.Options) {
+	for _, word := range words {
+		name, value, hasValue := strings.Cut(word, "=")
+		flags = append(flags, shell.Option{Name: name, Value: value, IsBare: !hasValue})
+	}
+	return flags
+}
+
 // The search that a first answer suggests reaches the same cluster, and sends the same hits.
 func TestTuneCommand(t *testing.T) {
-	c := Config{Object: "deploy/web", Paths: []string{"/a?b='c'"}, SLOs: []string{"p99 < 1s"}}
-	c.Cluster = cluster.Config{Kubectl: kubernetes.Flags()}
+	c := Config{Object: "deploy/web", File: "web.yaml"}
+	c.Cluster = cluster.Config{Kubectl: kubernetes.Flags(), Allow: []string{"volumes"}}
 	*c.Cluster.Kubectl.Context = "prod"
-	inCluster := Subject{File: scenarios.File{Workload: scenarios.Workload{Kind: scenarios.Kubernetes}}}
-	want := `plimsoll tune deploy/web -n shop --context 'prod' --path '/a?b='\''c'\''' --slo 'p99 < 1s'`
-	if got := c.TuneCommand(inCluster, "shop"); got != want {
-		t.Errorf("%s, want %s", got, want)
+	c.Typed.Flags = typed("path=/a?b=c", "slo=p99 < 1s", "rate=300/s", "yes", "live", "before=../main", "context=prod",
+		"metrics=sidecar", "agents=2", "kubelet-insecure-tls", "exec=false", "token=hunter22",
+		"prometheus-url=https://me:hunter22@metrics.test", "prometheus-header=X-Key: hunter22")
+	s := Subject{File: scenarios.File{Workload: scenarios.Workload{Kind: scenarios.Kubernetes}}}
+	const (
+		start = "plimsoll tune deploy/web -n shop --context 'prod'"
+		load  = ` --path '/a?b=c' --slo 'p99 < 1s' --rate 300/s`
+		rest  = ` --metrics sidecar --agents 2 --kubelet-insecure-tls --exec=false --token ''"${TOKEN:?}"` +
+			` --prometheus-url ''"${PROMETHEUS_URL:?}" --prometheus-header 'X-Key: '"${PROMETHEUS_X_KEY:?}"` +
+			" --allow volumes --file web.yaml"
+	)
+	if got := c.TuneCommand(s, "shop"); got != start+load+rest {
+		t.Errorf("%s, want %s", got, start+load+rest)
 	}
-	*c.Cluster.Kubectl.Context, *c.Cluster.Kubectl.KubeConfig, c.File = "test", "~/k", "web.yaml"
-	c.Cluster.Image, c.Cluster.KubeletInsecureTLS = "registry.shop/plimsoll:1", true
-	c.Cluster.Load.From, c.Cluster.Allow, c.Prometheus.URL = "here", []string{"volumes"}, "http://127.0.0.1:9"
-	const anywhere = " --allow 'volumes' --prometheus-url 'http://127.0.0.1:9' --file 'web.yaml'"
-	want = "plimsoll tune deploy/web -n shop --context 'test' --kubeconfig '~/k' --image 'registry.shop/plimsoll:1'" +
-		" --load-from 'here' --kubelet-insecure-tls" + anywhere
-	inCluster.Unsaved = true // its new file has path and SLO
-	if got := c.TuneCommand(inCluster, "shop"); got != want {
-		t.Errorf("%s, want %s", got, want)
+	s.Unsaved = true // its new file has the load
+	if got := c.TuneCommand(s, "shop"); got != start+rest {
+		t.Errorf("%s, want %s", got, start+rest)
 	}
-	if got := c.TuneCommand(Subject{Unsaved: true}, ""); got != "plimsoll tune"+anywhere {
+	if got := c.TuneCommand(Subject{Unsaved: true}, ""); got != "plimsoll tune"+rest {
 		t.Errorf("outside of a cluster: %s", got)
+	}
+}
+
+func TestResume(t *testing.T) {
+	for words, want := range map[string]string{
+		"resume,slo=p99 < 1s,rate=5x":             "--slo 'p99 < 1s' --rate 5x",
+		"from=report.json,start=current,yes":      "--yes",
+		"prometheus-url=http://127.0.0.1:9":       "--prometheus-url http://127.0.0.1:9",
+		"header-from=Token=Bearer env:T":          "--header-from 'Token=Bearer env:T'",
+		"prometheus-url=http://me:pw@127.0.0.1:9": "",
+		"prometheus-header=X-Key: secret":         "",
+		"path=/orders?api_key=0123456789":         "",
+		"token=secret":                            "",
+		"file=-":                                  "",
+	} {
+		if want != "" {
+			want = "plimsoll tune deploy/web " + want + " --resume"
+		}
+		flags := typed(strings.Split(words, ",")...)
+		line := CommandLine{Command: "tune", Arguments: []string{"deploy/web"}, Flags: flags}
+		if got := line.Resume(); got != want {
+			t.Errorf("%s: %q, want %q", words, got, want)
+		}
 	}
 }

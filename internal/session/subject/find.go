@@ -122,7 +122,7 @@ func (r *Reader) makeFile(ctx context.Context, path string, rate float64) ([]byt
 	if err != nil {
 		return nil, err
 	}
-	c.addArguments(path, &w, &g.CI)
+	c.addArguments(path, &w, &g.CI, false)
 	if g.MaxDuration = c.MaxDuration; w.IsJob() {
 		return scenarios.InitObject(w, g), nil
 	}

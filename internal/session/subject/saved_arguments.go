@@ -3,7 +3,6 @@ package subject
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"net/url"
 	"os"
 	"os/exec"
@@ -11,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/lists"
@@ -21,64 +21,77 @@ import (
 
 // This file keeps the arguments of a test in its scenario file, so that a job in CI can repeat the test.
 
-// CommandLine is the name of a command, and the values of the flags that the user has given, by their names.
-type CommandLine struct {
-	Command string
-	Flags   map[string][]string
-}
+// These are the flags that the key ci.flags may have. They shape a test, and no other key of the file holds them.
+var (
+	releaseFlags = []string{"values", "set", "set-string", "release", "set-image"}
+	testFlags    = []string{"allow", "agents", "ignore-production", "max-time", "fail-on"}
+	// loadFlags are saved only if they change the traffic of a file that exists already.
+	loadFlags = []string{"path", "rate", "slo"}
+	// clusterFlags fit only the user's own cluster, so a job in kind leaves them out.
+	clusterFlags = strings.Fields("image pod-template node-selector load-from load-namespace metrics " +
+		"kubelet-insecure-tls clone-volumes exec abort-when prometheus-url prometheus-header prometheus-selector " +
+		"prometheus-allow-partial prometheus-token-file prometheus-user-file")
+)
 
-// SavedFlag is a flag that the key ci.flags of a scenario file may have.
-type SavedFlag struct {
-	Name string
-	// IsFile is true if the value is a path.
-	IsFile bool
-	// IsForCluster is true if the flag fits only the user's own cluster, so that a job in kind leaves it out.
-	IsForCluster bool
-	// isForCheck is true if the flag has another meaning for other commands than check.
-	isForCheck bool
-}
-
-// SavedFlags returns the flags that shape a test, and that no other key of a scenario file holds.
-func SavedFlags() []SavedFlag {
-	all := []SavedFlag{
-		{Name: "values", IsFile: true}, {Name: "set"}, {Name: "set-string"}, {Name: "release"}, {Name: "set-image"},
-		{Name: "allow"}, {Name: "agents"}, {Name: "ignore-production"},
-		{Name: "max-time", isForCheck: true}, {Name: "fail-on", isForCheck: true},
-	}
-	for _, name := range []string{"pod-template", "prometheus-token-file", "prometheus-user-file"} {
-		all = append(all, SavedFlag{Name: name, IsFile: true, IsForCluster: true})
-	}
-	for _, name := range strings.Fields("image node-selector load-from load-namespace metrics kubelet-insecure-tls " +
-		"clone-volumes exec prometheus-url prometheus-header prometheus-selector prometheus-allow-partial abort-when") {
-		all = append(all, SavedFlag{Name: name, IsForCluster: true})
-	}
-	return all
+// NamesFile reports whether the value of a saved flag is a path.
+func NamesFile(o shell.Option) bool {
+	return o.Name == "values" || o.Name == "pod-template" || strings.HasSuffix(o.Name, "-file")
 }
 
 // savedFlags returns the key ci.flags for the scenario file at path. It has no secret value.
-func (c Config) savedFlags(path string) []string {
-	flags := c.Release.SavedSet()
-	for _, f := range SavedFlags() {
-		values := c.Typed.Flags[f.Name]
-		switch {
-		case f.Name == "set", f.Name == "set-string", f.isForCheck && c.Typed.Command != "check":
-			continue
-		case f.IsFile:
-			values = lists.Map(values, func(file string) string { return relativeTo(path, file) })
-		case f.Name == "set-image": // the job tags the image with its commit
-			values = lists.Map(values, deployed.WithoutTag)
-		case f.Name == "prometheus-url":
-			values = lists.Map(values, withoutUser)
-		case f.Name == "prometheus-header":
-			values = lists.Map(values, nameOfHeader)
-		case f.Name == "release" && c.Next != nil && c.Next.Chart.Release != "" && !c.Next.Chart.NameIsGuess:
-			values = []string{c.Next.Chart.Release} // init can't ask the cluster for the installed release
-		}
-		for _, value := range values {
-			flags = append(flags, "--"+f.Name+"="+value)
-		}
+func (c Config) savedFlags(path string, withLoad bool) (words []string) {
+	names := slices.Concat(testFlags, clusterFlags)
+	if withLoad {
+		names = append(names, loadFlags...)
 	}
-	return flags
+	typed := slices.DeleteFunc(slices.Clone(c.Typed.Flags), func(o shell.Option) bool {
+		return !slices.Contains(names, o.Name) || (o.Name == "max-time" && c.Typed.Command != "check")
+	})
+	if c.Next != nil && c.Next.Chart.Release != "" && !c.Next.Chart.NameIsGuess {
+		c.Release.HelmRelease = c.Next.Chart.Release // init can't ask the cluster for the installed release
+	}
+	// The text of the file is part of the run's identity, so the order in which flags were typed must not change it.
+	slices.SortStableFunc(typed, func(a, b shell.Option) int { return cmp.Compare(a.Name, b.Name) })
+	for _, o := range append(c.Release.Options().Without("with"), typed...) {
+		switch {
+		case o.Variable != "":
+			o.Value += "env:" + o.Variable
+		case NamesFile(o):
+			o.Value = relativeTo(path, o.Value)
+		case o.Name == "set-image": // the job tags the image with its commit
+			o.Value = deployed.WithoutTag(o.Value)
+		case o.Name == "prometheus-url":
+			o.Value = withoutUser(o.Value)
+		case o.Name == "prometheus-header":
+			o.Value = nameOfHeader(o.Value)
+		}
+		words = append(words, "--"+o.Name+"="+o.Value)
+	}
+	return words
+}
+
+// ReadSavedFlags returns the flags of the key ci.flags of the scenario file at path, for a job in the current folder.
+func ReadSavedFlags(path string, words []string, inKind bool) (flags shell.Options, _ error) {
+	names := slices.Concat(releaseFlags, testFlags, loadFlags, clusterFlags)
+	for _, word := range words {
+		name, value, hasValue := strings.Cut(strings.TrimPrefix(word, "--"), "=")
+		o := shell.Option{Name: name, Value: value}
+		switch {
+		case !hasValue || !slices.Contains(names, name):
+			return nil, fmt.Errorf("%s: ci.flags: write each entry as --NAME=VALUE, with one of these names: %s",
+				path, strings.Join(names, ", "))
+		case inKind && slices.Contains(clusterFlags, name):
+			continue
+		case name == "clone-volumes":
+			return nil, fmt.Errorf("%s: ci.flags: check can't clone volumes, so delete %s", path, word)
+		case NamesFile(o) && !filepath.IsAbs(value):
+			o.Value = filepath.ToSlash(filepath.Join(filepath.Dir(path), value))
+		case name == "prometheus-header":
+			o.Value += ":"
+		}
+		flags = append(flags, withoutSecret(o))
+	}
+	return flags, nil
 }
 
 // nameOfHeader returns a header without its value, which may be secret.
@@ -103,14 +116,14 @@ func withoutUser(address string) string {
 
 // addArguments adds the arguments of this run to the parts of the scenario file at path. The run's flags replace those
 // of an earlier run, because the job is to repeat the user's last test.
-func (c Config) addArguments(path string, w *scenarios.Workload, ci *scenarios.CI) {
+func (c Config) addArguments(path string, w *scenarios.Workload, ci *scenarios.CI, withLoad bool) {
 	w.With = lists.AppendNew(slices.Clone(w.With), WithForFile(path, c.Release.With)...)
 	if headers, err := c.HeadersWith(*w); err == nil { // addHeaders reports the mistake
 		w.HeaderFrom = lists.Map(headers, HeaderSource.inFile)
 	}
 	if !slices.ContainsFunc(c.Release.Manifests, input.IsPipe) {
 		ci.Manifests = lists.Map(c.Release.Manifests, func(file string) string { return relativeTo(path, file) })
-		ci.Flags = c.savedFlags(path)
+		ci.Flags = c.savedFlags(path, withLoad)
 	}
 }
 
@@ -122,7 +135,10 @@ func (r *Reader) updateArguments(s *Subject) {
 		return
 	}
 	was, now := s.File, s.File
-	r.addArguments(s.Path, &now.Workload, &now.CI)
+	rate, slos, _ := r.parseLoadFlags() // Read has reported a mistake
+	flagged := Subject{File: s.File}
+	changesLoad := r.overrideTraffic(&flagged, rate, slos) == nil && len(flagged.Text) > 0
+	r.addArguments(s.Path, &now.Workload, &now.CI, changesLoad)
 	isSame := slices.Equal(was.Workload.With, now.Workload.With) &&
 		slices.Equal(was.Workload.HeaderFrom, now.Workload.HeaderFrom) && slices.Equal(was.CI.Flags, now.CI.Flags)
 	if isSame || input.IsPipe(s.Path) || exec.Command("git", "ls-files", "--error-unmatch", "--", s.Path).Run() == nil {
@@ -141,7 +157,7 @@ func (r *Reader) updateArguments(s *Subject) {
 // SaveRisks adds the risks that the user has accepted with a yes to the saved flags, because nobody answers a job.
 func (r *Reader) SaveRisks(path string, risks []string) {
 	allowed := lists.AppendNew(slices.Clone(r.Cluster.Allow), risks...)
-	if len(allowed) == len(r.Cluster.Allow) || r.Typed.Flags == nil || input.IsPipe(path) {
+	if len(allowed) == len(r.Cluster.Allow) || r.Typed.Command == "" || input.IsPipe(path) {
 		return
 	}
 	file, text, err := Files{Warn: func(string) {}, Lenient: true}.Read(path)
@@ -149,8 +165,7 @@ func (r *Reader) SaveRisks(path string, risks []string) {
 		return
 	}
 	answered := NewReader(r.Config, r.Tell)
-	answered.Typed.Flags = maps.Clone(r.Typed.Flags)
-	answered.Typed.Flags["allow"] = allowed
+	answered.Typed.Flags = r.Typed.Flags.Without("allow").With("allow", allowed...)
 	answered.updateArguments(&Subject{Path: path, File: file, Text: text})
 }
 

@@ -20,11 +20,10 @@ func testWithFlags(t *testing.T) *Reader {
 	c.Release.Manifests = []string{"chart/"}
 	c.Release.With = []string{"db.yaml", "job/migrate"}
 	c.Release.SetFlags.Set = []string{"db.password=hunter22,replicas=2"}
-	c.Typed = CommandLine{Command: "tune", Flags: map[string][]string{
-		"set": c.Release.SetFlags.Set, "values": {"test.yaml"}, "set-image": {"app=registry.test:5000/api:1.4"},
-		"prometheus-url": {"https://me:hunter22@metrics.test/"}, "max-time": {"2h0m0s"}, "token": {"hunter22"},
-		"prometheus-header": {"X-Key: hunter22"},
-	}}
+	c.Release.Values = []string{"test.yaml"}
+	c.Release.Images = []string{"app=registry.test:5000/api:1.4"}
+	c.Typed = CommandLine{Command: "tune", Flags: typed("prometheus-header=X-Key: hunter22", "max-time=2h",
+		"prometheus-url=https://me:hunter22@metrics.test/", "token=hunter22", "set=db.password=hunter22")}
 	header, err := ParseHeaderSource("api/Authorization=Bearer env:API_TOKEN")
 	if err != nil {
 		t.Fatal(err)
@@ -46,7 +45,7 @@ func TestANewFileHasTheArgumentsOfItsTestAndNoSecret(t *testing.T) {
 	r := testWithFlags(t)
 	var w scenarios.Workload
 	var ci scenarios.CI
-	r.addArguments(".plimsoll.d/api.plimsoll.yaml", &w, &ci)
+	r.addArguments(".plimsoll.d/api.plimsoll.yaml", &w, &ci, false)
 	text := generatedFile(w, ci)
 	file, err := r.Files().Parse("api.plimsoll.yaml", text)
 	if err != nil || strings.Contains(string(text), "hunter22") {
@@ -56,8 +55,8 @@ func TestANewFileHasTheArgumentsOfItsTestAndNoSecret(t *testing.T) {
 	want := []string{
 		"../db.yaml", "job/migrate", "Authorization=Bearer env:API_TOKEN", "../chart",
 		"--set=db.password=env:SET_DB_PASSWORD", "--set=replicas=2", "--values=../test.yaml",
-		"--set-image=app=registry.test:5000/api", "--prometheus-url=https://metrics.test/",
-		"--prometheus-header=X-Key",
+		"--set-image=app=registry.test:5000/api", "--prometheus-header=X-Key",
+		"--prometheus-url=https://metrics.test/",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
@@ -90,6 +89,24 @@ func TestASecondTryAddsItsFlagsUntilGitTracksTheFile(t *testing.T) {
 	}
 }
 
+// A rate that the file has already is not saved, so that --resume finds the run that has made the file.
+func TestARateIsSavedIfItChangesTheFile(t *testing.T) {
+	for rate, isSaved := range map[string]bool{"300/s": true, "50/s": false} {
+		r := testWithFlags(t)
+		r.Object = "deploy/api"
+		r.File = "api.plimsoll.yaml"
+		r.Rate = rate
+		r.Typed.Flags = typed("rate=" + rate)
+		if err := os.WriteFile(r.File, generatedFile(scenarios.Workload{}, scenarios.CI{}), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		s, err := r.readFile(r.File)
+		if err != nil || slices.Contains(s.File.CI.Flags, "--rate="+rate) != isSaved {
+			t.Errorf("--rate %s: %v, and the flags are %q", rate, err, s.File.CI.Flags)
+		}
+	}
+}
+
 func TestARiskThatTheUserAcceptedIsSavedAsAFlag(t *testing.T) {
 	r := testWithFlags(t)
 	const path = "api.plimsoll.yaml"
@@ -102,7 +119,7 @@ func TestARiskThatTheUserAcceptedIsSavedAsAFlag(t *testing.T) {
 	if err != nil || !slices.Contains(file.CI.Flags, "--allow=stateful") {
 		t.Errorf("%v, and the file is\n%s", err, text)
 	}
-	if len(r.Cluster.Allow)+len(r.Typed.Flags["allow"]) > 0 {
+	if len(r.Cluster.Allow)+len(r.Typed.Flags.Values("allow")) > 0 {
 		t.Error("the answer has changed the flags of the run")
 	}
 }

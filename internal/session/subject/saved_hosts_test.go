@@ -53,7 +53,7 @@ func TestHostsThatNoFileKeepsBecomeFlagsOfTheNextCommand(t *testing.T) {
 	r := NewReader(Config{}, nil)
 	s := &Subject{Path: "-"}
 	r.SaveHosts(s, []string{"db"})
-	if got := r.TuneCommand(*s, "shop"); !strings.Contains(got, "--allow 'host=db'") {
+	if got := r.TuneCommand(*s, "shop"); !strings.Contains(got, "--allow host=db") {
 		t.Errorf("got %s", got)
 	}
 }

@@ -61,18 +61,11 @@ func Of(t scenarios.Tuning) Given {
 
 // String returns the flags for a printed command, each after a space.
 func (g Given) String() string {
-	text := ""
+	var flags shell.Options
 	for _, f := range g.flags() {
-		switch value := g[f.Name]; {
-		case f.Type != "bool":
-			text += " --" + f.Name + " " + shell.Word(value)
-		case value == "true":
-			text += " --" + f.Name
-		default:
-			text += " --" + f.Name + "=" + value
-		}
+		flags = append(flags, shell.Option{Name: f.Name, Value: g[f.Name], IsBare: g[f.Name] == "true"})
 	}
-	return text
+	return flags.String()
 }
 
 // flags returns the rows of the flags that were given, in the order of the table.

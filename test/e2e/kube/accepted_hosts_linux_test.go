@@ -145,7 +145,8 @@ func (s site) runJobOf(t *testing.T, v newVersion) (code int, printed string) {
 		Kubeconfig: kube.KubeconfigAs(t, s.Kubeconfig, s.user, s.ns),
 	}
 	pipeline := s.inFolder(t, runner.Program, "init", "--ci", "github", "k8s", "-f", traffic,
-		"--set-image", "app="+image, "--image", kube.PlimsollImage, "--kubeconfig", runner.Kubeconfig)
+		"--set-image", "app="+image, "--image", kube.PlimsollImage, "--kubeconfig", runner.Kubeconfig,
+		"--install-from", forge.Source)
 	if v.image == "" {
 		s.writeAll(t, map[string]string{"k8s/all.yaml": v.manifests()})
 		s.script(t, "sed -i 's/port: 8080,/port: 8080, hosts: [ledger],/' "+traffic)

@@ -118,7 +118,8 @@ func TestPipelineStopsAReleaseUntilItHasItsValues(t *testing.T) {
 			}
 			untagged, _, _ := strings.Cut(kube.VictimImage, ":")
 			pipeline := s.inFolder(t, runner.Program, "init", "--ci", host, "k8s", "--set-image", "app="+untagged,
-				"--image", kube.PlimsollImage, "--kubeconfig", runner.Kubeconfig, "--allow", "unfenced")
+				"--image", kube.PlimsollImage, "--kubeconfig", runner.Kubeconfig, "--allow", "unfenced",
+				"--install-from", forge.Source)
 			wantJob := func(code int, inComment ...string) {
 				t.Helper()
 				job := runner.Command(t, []byte(pipeline))

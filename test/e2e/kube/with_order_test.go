@@ -31,7 +31,7 @@ func TestWhatNeedsTheCopyComesAfterIt(t *testing.T) {
 			victimJob("seed", `-needs, "http://web", `+once),
 	})
 	const check = "check k8s deploy/web -f scenarios.yaml "
-	s.wantEnd(t, check+"--dry-run=server", 2, "--with 'sts/db,job/migrate'", "--dry-run=server")
+	s.wantEnd(t, check+"--dry-run=server", 2, "--with sts/db,job/migrate", "--dry-run=server")
 	s.wantAnswers(t, check+"--with db,caller,seed,job/migrate --allow unfenced",
 		"the init container await-schema of the copy", "job/seed, which runs once the copy is Ready",
 		"sts/caller is not Ready yet", "sts/caller is Ready", "job/seed is complete")

@@ -120,7 +120,7 @@ func TestReleaseBringsItsDatabase(t *testing.T) {
 			victimJob("broken", "-no-such-flag, -user, x"),
 	})
 	const check = "check k8s -f scenarios.yaml "
-	s.wantEnd(t, check+"deploy/web", 2, "Service db, which", "check k8s --with 'sts/db,job/migrate' deploy/web")
+	s.wantEnd(t, check+"deploy/web", 2, "Service db, which", "check k8s --with sts/db,job/migrate deploy/web")
 	s.wantEnd(t, check+"--with db,broken --allow "+skipFence, 3, "job/broken failed", "how long that Job waits")
 	r := s.wantAnswers(t, check+"--with db,migrate --allow unfenced", "the cluster enforces no NetworkPolicies",
 		"The test used a throwaway sts/db")

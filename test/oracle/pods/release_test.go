@@ -185,7 +185,8 @@ func (r pullRequest) runPipeline(p *proof) {
 	tag := strings.LastIndexByte(image, ':')
 	runner.Commit = image[tag+1:] // the job takes the commit for the tag
 	write := exec.CommandContext(p.ctx, p.program, "init", "--ci", "github", plainFiles.folder,
-		"--set-image", "app="+image[:tag], "--image", p.image, "--kubeconfig", runner.Kubeconfig, "--allow", "unfenced")
+		"--set-image", "app="+image[:tag], "--image", p.image, "--kubeconfig", runner.Kubeconfig, "--allow", "unfenced",
+		"--install-from", forge.Source)
 	write.Dir = dir
 	pipeline, err := write.Output()
 	must(t, err)

@@ -8,7 +8,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -41,11 +40,7 @@ func (run proof) test(t *testing.T, p pullRequest, folder string) result {
 	runner.Before = repo.target
 	job := runner.Command(t, []byte(readFile(t, filepath.Join(repo.dir, pipelineFile))))
 	r := run.runJob(t, job, filepath.Join(folder, "job.log"))
-	for _, file := range []string{"image", "before-image"} {
-		if name, err := os.ReadFile(filepath.Join(repo.dir, ".plimsoll", file)); err == nil { // or it was not built
-			run.removeImagesLater(t, strings.TrimSpace(string(name)))
-		}
-	}
+	run.removeImagesLater(t, forge.BuiltImages(readFile(t, filepath.Join(folder, "job.log")))...)
 
 	markdown, err := os.ReadFile(filepath.Join(repo.dir, "plimsoll-report", "comment.md"))
 	if !errors.Is(err, fs.ErrNotExist) { // a job without a comment is a result too
@@ -91,6 +86,9 @@ func (run proof) populate(t *testing.T, p pullRequest, namespace string) {
 
 // removeImagesLater removes these names of images from the node after the test, so that a kept cluster collects none.
 func (run proof) removeImagesLater(t *testing.T, names ...string) {
+	if len(names) == 0 {
+		return
+	}
 	words := append(append(run.cluster.ImagesCommand(t), "remove"), names...)
 	t.Cleanup(func() {
 		if printed, err := exec.Command(words[0], words[1:]...).CombinedOutput(); err != nil {

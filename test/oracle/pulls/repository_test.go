@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/plimsoll/plimsoll/test/support/forge"
 )
 
 const (
@@ -102,6 +104,7 @@ func (p pullRequest) allowed(t *testing.T) string {
 func (run proof) writePipeline(t *testing.T, p pullRequest, dir, kubeconfig string) {
 	args := []string{
 		"init", "--ci", "github", "k8s", "--image", run.ownImage, "--kubeconfig", kubeconfig, "-o", pipelineFile,
+		"--install-from", forge.Source,
 	}
 	container := "app"
 	switch {

@@ -92,11 +92,7 @@ func (m *team) play(pipeline string, code int, tests bool) string {
 	printed, _ := job.CombinedOutput() // the exit code tells
 	took := time.Since(began)
 	_, load := endOfLoad()
-	for _, file := range []string{"image", "before-image"} {
-		if name, err := os.ReadFile(filepath.Join(dir, ".plimsoll", file)); err == nil { // or it was not built
-			proof{cluster: m.cluster}.removeImagesLater(m.T, strings.TrimSpace(string(name)))
-		}
-	}
+	proof{cluster: m.cluster}.removeImagesLater(m.T, forge.BuiltImages(string(printed))...)
 	comment, _ := os.ReadFile(filepath.Join(dir, "plimsoll-report", "comment.md")) // the exit code tells
 	m.Logf("%s: exit code %d after %.1f s, at a load of %.1f\n%s\n%s",
 		pipeline, job.ProcessState.ExitCode(), took.Seconds(), load, printed, comment)
@@ -129,7 +125,7 @@ func TestATeamWithAChartNeedsTwoCommands(t *testing.T) {
 			`--set database.password="$SET_DATABASE_PASSWORD" --with db,job/migrate --set-image app=` + image +
 			` --header-from 'Authorization=Token env:SET_TOKEN' --path /me --rate 20/s --yes --image ` + m.ownImage +
 			" --allow unfenced")
-		m.typeIn("init --ci " + host + " chart -o limits.yml -- sh build.sh")
+		m.typeIn("init --ci " + host + " chart --install-from " + forge.Source + " -o limits.yml -- sh build.sh")
 
 		m.merge()
 		for _, secret := range m.runner.Secrets {
@@ -165,7 +161,8 @@ func TestATeamWithThreeServicesSkipsAndAccepts(t *testing.T) {
 			m.write("services/"+name+"/k8s/kustomization.yaml", overlay(name))
 			m.write(name+"-stock.plimsoll.yaml", fmt.Sprintf(shortTraffic, name+"-stock"))
 			m.typeIn(fmt.Sprintf("init --ci %s services/%s/k8s --paths services/%[2]s --set-image app=localhost/%[2]s "+
-				"--allow unfenced --image %s -o .%[1]s/%[2]s.yml -- sh build.sh", host, name, m.ownImage))
+				"--allow unfenced --image %s --install-from %s -o .%[1]s/%[2]s.yml -- sh build.sh",
+				host, name, m.ownImage, forge.Source))
 		}
 		cups := "." + host + "/cups.yml"
 		m.merge()

@@ -44,7 +44,9 @@ func (f *Forge) RunWeekly(t *testing.T, pipeline []byte, kubeconfig string) (cod
 	if set(f.Env); f.kind == GitLab {
 		project := f.url + strings.TrimSuffix(Repository, ".git")
 		set(map[string]string{"PLIMSOLL_KUBECONFIG": kubeconfig, "CI_PROJECT_URL": project})
-		set(w.GitLab.Variables)
+		for name, value := range w.GitLab.Variables {
+			set(map[string]string{name: strings.ReplaceAll(value, "$$", "$")})
+		}
 		script = append(append(script, "git checkout -q --detach"), w.GitLab.Script...)
 	}
 	set(map[string]string{"GITHUB_TOKEN": ""}) // a step has to ask for it

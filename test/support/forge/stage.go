@@ -2,37 +2,49 @@ package forge
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"go.yaml.in/yaml/v4"
 
 	"github.com/plimsoll/plimsoll/internal/display/shell"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
-// workflow is the file of "init --ci github MANIFESTS", as far as its scripts need it.
+// Source is a value of --install-from for a pipeline whose runner has the program already.
+const Source = "https://example.test/plimsoll.tar.gz"
+
+// Token is the one that a job of GitHub gets.
+const Token = token
+
+// Skipped is all that a job prints whose condition is false.
+const Skipped = "the job is skipped"
+
+// workflow is the file of "init --ci github", as far as its scripts need it.
 type workflow struct {
 	// Name is also that of the job that tests.
 	Name string
-	Env  map[string]string
-	Jobs map[string]struct{ Steps []step }
-}
-
-type step struct {
-	Name, ID, If, Run, Uses string
-	Env, With               map[string]string
+	Jobs map[string]struct {
+		If    string
+		Env   map[string]string
+		Steps []struct {
+			If, Run, Uses string
+			Env, With     map[string]string
+		}
+	}
 }
 
 // gitLabJob is a job of GitLab. Only the job that tests has reports.
 type gitLabJob struct {
-	Extends   string
 	Variables map[string]string
 	Script    []string
 	Cache     struct {
@@ -49,15 +61,18 @@ type Runner struct {
 	Checkout, Program string
 	// Kubeconfig is the path of the file that the repository holds as its secret. It is empty for a job with kind.
 	Kubeconfig string
-	// Secrets are the other secrets of the repository.
-	Secrets map[string]string
+	// Secrets are the other secrets of the repository, and Variables are its variables on GitHub.
+	Secrets, Variables map[string]string
 	// Commit is what the host calls the pull request's commit.
 	Commit string
 	// Before is the commit of the target branch, in the Git repository of Checkout. If it is empty, the job checks out
 	// no version before.
 	Before string
-	// Dependabot has opened the pull request.
-	Dependabot bool
+	// Event is "push" or "merge_group". It is empty for a pull request.
+	Event string
+	// Dependabot has opened the pull request, or it comes from a Fork. The runner has the secrets all the same, as it
+	// has after a person has labelled an update of Dependabot.
+	Dependabot, Fork bool
 	// Labels are on the pull request. ByLabel is true if a change of them has started the job, as on GitHub.
 	Labels  []string
 	ByLabel bool
@@ -69,34 +84,38 @@ type Runner struct {
 	Env []string
 }
 
-// hostFunctions imitate a cache, whose newest entry with a prefix is restored, and the outputs of GitHub's steps.
+// hostFunctions imitate a cache, whose newest entry with a prefix is restored.
 const hostFunctions = `
 restore() {
   entry=$(ls -dt "$CACHE/$1"* 2>/dev/null | sed -n 1p) || true
-  if [ -n "$entry" ]; then mkdir -p "$2" && cp -a "$entry/." "$2"; fi
+  if [ -n "$entry" ]; then tar -xf "$entry"; fi
 }
-save() { if [ -d "$2" ]; then rm -rf "${CACHE:?}/$1" && cp -a "$2" "$CACHE/$1" && touch "$CACHE/$1"; fi; }
-output() { sed -n "s/^$2=//p" "$OUTPUTS/$1" 2>/dev/null; }
+save() { if [ -e "$2" ]; then tar -cf "$CACHE/$1" "$2"; fi; }
 `
 
-const firstAttemptByLabel = "endsWith(github.event.action, 'labeled') && github.run_attempt == 1"
-
 // useProgram takes the place of the script that installs Plimsoll.
-const useProgram = `rm -rf .plimsoll && mkdir .plimsoll && ln -s "$PROGRAM" .plimsoll/plimsoll`
+const useProgram = `rm -rf .plimsoll && mkdir .plimsoll && ln -s "$PROGRAM" .plimsoll/plimsoll` + "\n"
 
-// Command returns the command that runs the job "limits-NAME" of a pipeline for a cluster, with the job's variables.
-// The test fails if the pipeline has a condition or an expression that this stand-in does not know.
+var building = regexp.MustCompile(`(?m)^Building ([^/\s]\S*:\S+)$`)
+
+// BuiltImages returns the images that a job has built, by what it has printed.
+func BuiltImages(printed string) []string {
+	return lists.Map(building.FindAllStringSubmatch(printed, -1), func(found []string) string { return found[1] })
+}
+
+// Command returns the command that runs a job of a pipeline, with the job's variables. The test fails if the pipeline
+// has an expression that this stand-in does not know.
 func (r Runner) Command(t *testing.T, pipeline []byte) *exec.Cmd {
 	t.Helper()
 	var w workflow
 	if err := yaml.Unmarshal(pipeline, &w); err != nil {
 		t.Fatal(err)
 	}
+	r.Cache = cmp.Or(r.Cache, t.TempDir())
 	command := exec.CommandContext(t.Context(), "bash", "-c")
 	command.Dir = r.Checkout
 	command.Env = append([]string{
-		"PATH=" + os.Getenv("PATH"), "HOME=" + t.TempDir(), "PROGRAM=" + r.Program, "CI=true",
-		"CACHE=" + cmp.Or(r.Cache, t.TempDir()), "OUTPUTS=" + t.TempDir(),
+		"PATH=" + os.Getenv("PATH"), "HOME=" + t.TempDir(), "PROGRAM=" + r.Program, "CI=true", "CACHE=" + r.Cache,
 	}, r.Env...)
 	if w.Name == "" {
 		command.Args = append(command.Args, hostFunctions+r.gitLabScript(t, pipeline))
@@ -104,6 +123,14 @@ func (r Runner) Command(t *testing.T, pipeline []byte) *exec.Cmd {
 		command.Args = append(command.Args, hostFunctions+r.gitHubScript(t, w))
 	}
 	return command
+}
+
+// installed returns a script, or what takes its place if it installs a program that the runner has.
+func (r Runner) installed(script string) string {
+	if r.Program != "" && strings.HasPrefix(script, "rm -rf .plimsoll ") {
+		return useProgram
+	}
+	return script
 }
 
 // gitLabScript returns the script of a job of GitLab, whose commands all run in one shell.
@@ -118,119 +145,123 @@ func (r Runner) gitLabScript(t *testing.T, pipeline []byte) string {
 			job = jobs[name+r.Job]
 		}
 	}
-	script := exports(r.Secrets) + exports(map[string]string{
-		"KUBECONFIG": r.Kubeconfig, "CI_COMMIT_SHA": r.Commit, "CI_MERGE_REQUEST_DIFF_BASE_SHA": r.Before,
-		"CI_MERGE_REQUEST_LABELS": strings.Join(r.Labels, ","), "CI_MERGE_REQUEST_IID": "1", "GITLAB_CI": "true",
-	})
-	expand := strings.NewReplacer("$$", "$", "$CI_COMMIT_SHA", r.Commit)
-	for _, variables := range []map[string]string{jobs[job.Extends].Variables, job.Variables} {
-		for name, value := range variables {
-			script += exports(map[string]string{name: expand.Replace(value)})
-		}
+	variables := map[string]string{"KUBECONFIG": r.Kubeconfig, "CI_COMMIT_SHA": r.Commit, "GITLAB_CI": "true"}
+	if r.Event == "" {
+		variables["CI_MERGE_REQUEST_IID"] = "7"
+		variables["CI_MERGE_REQUEST_DIFF_BASE_SHA"] = r.Before
+		variables["CI_MERGE_REQUEST_LABELS"] = strings.Join(r.Labels, ",")
 	}
-	commands := "set -eo pipefail\n"
-	for _, text := range job.Script {
-		if r.Program != "" && strings.HasPrefix(text, "rm -rf .plimsoll ") {
-			text = useProgram
-		}
-		commands += text + "\n"
+	for name, value := range job.Variables {
+		variables[name] = strings.ReplaceAll(value, "$$", "$")
 	}
+	commands := "set -eo pipefail\napk() { :; }\n"
+	if r.Program != "" { // it may be the artifact of another job
+		commands += useProgram
+	}
+	commands += strings.Join(lists.Map(job.Script, r.installed), "\n")
 	var restore, save string
 	for _, path := range job.Cache.Paths {
-		restore += fmt.Sprintf("restore %q %s\n", job.Cache.Key, path)
+		restore += fmt.Sprintf("restore %q\n", job.Cache.Key)
 		save += fmt.Sprintf("save %q %s\n", job.Cache.Key, path)
 	}
-	return script + restore + "bash -c " + shell.Quote(commands) + "\nstatus=$?\n" + save + "exit $status"
+	return exports(r.Secrets) + exports(variables) + restore + "bash -c " + shell.Quote(commands) + "\nstatus=$?\n" +
+		save + "exit $status"
 }
 
 // gitHubScript returns the script of a job of GitHub, which runs each step in a shell of its own.
 func (r Runner) gitHubScript(t *testing.T, w workflow) string {
+	job := w.Jobs[strings.Replace(w.Name, "limits", cmp.Or(r.Job, "limits"), 1)]
+	known := r.facts(t)
+	if !known.holds(t, job.If) {
+		return "echo " + Skipped
+	}
+	expanded := func(variables map[string]string) string {
+		values := map[string]string{}
+		for name, value := range variables {
+			values[name] = known.expand(t, value)
+			known["env."+name] = values[name]
+		}
+		return exports(values)
+	}
 	script := exports(map[string]string{
-		"GITHUB_SHA": r.Commit, "RUNNER_TEMP": t.TempDir(), "GITHUB_STEP_SUMMARY": t.TempDir() + "/summary",
-	}) + "status=0\n" + r.expandedExports(t, w.Env)
-	const passes = `[ $status = 0 ]`
-	const tests = `[ "$(output changes test)" = true ]`
-	conditions := map[string]string{
-		"":                                     passes,
-		"always()":                             "true",
-		"github.event_name == 'merge_group'":   "false",
-		"steps.changes.outputs.test == 'true'": passes + " && " + tests,
-		"steps.install.outputs.built != ''":    passes + ` && [ -n "$(output install built)" ]`,
-		"${{ !cancelled() && steps.changes.outputs.test == 'true' }}": tests,
-		firstAttemptByLabel: strconv.FormatBool(r.ByLabel),
-	}
-	for _, s := range w.Jobs[strings.Replace(w.Name, "limits", cmp.Or(r.Job, "limits"), 1)].Steps {
-		condition, known := conditions[s.If]
-		if !known {
-			t.Fatalf("the stand-in does not know the condition %q", s.If)
-		}
-		if s.Name == "Install Plimsoll" && r.Program != "" {
-			s.Run = useProgram
-		}
-		action := "GITHUB_OUTPUT=$OUTPUTS/" + cmp.Or(s.ID, "other") + " bash -e -c " + shell.Quote(s.Run)
+		"GITHUB_SHA": r.Commit, "GITHUB_RUN_ATTEMPT": "1", "GITHUB_EVENT_PATH": r.writeEvent(t),
+		"RUNNER_TEMP": t.TempDir(), "GITHUB_STEP_SUMMARY": t.TempDir() + "/summary",
+	}) + "status=0\n" + expanded(job.Env)
+	var last string
+	for _, s := range job.Steps {
+		key := shell.Quote(known.expand(t, s.With["key"]))
+		action := "bash -e -c " + shell.Quote(r.installed(s.Run))
 		switch name, _, _ := strings.Cut(s.Uses, "@"); name {
+		case "actions/cache":
+			_, missing := os.Stat(filepath.Join(r.Cache, known.expand(t, s.With["key"])))
+			known["steps.cache.outputs.cache-hit"] = fmt.Sprint(missing == nil)
+			action = "restore " + key
+			last = "if [ $status = 0 ]; then save " + key + " " + s.With["path"] + "; fi\n"
 		case "actions/cache/restore":
-			action = "restore " + r.expand(t, s.With["restore-keys"]) + " " + s.With["path"]
+			action = "restore " + shell.Quote(known.expand(t, s.With["restore-keys"]))
 		case "actions/cache/save":
-			action = "save " + r.expand(t, s.With["key"]) + " " + s.With["path"]
+			action = "save " + key + " " + s.With["path"]
 		}
-		action = r.expandedExports(t, s.Env) + action
-		script += fmt.Sprintf("if %s; then (\n%s\n) || status=$?; fi\n", condition, action)
+		condition := "[ $status = 0 ]"
+		if strings.Contains(s.If, "always()") || strings.Contains(s.If, "cancelled()") {
+			condition = "true"
+		}
+		if known.holds(t, s.If) {
+			script += fmt.Sprintf("if %s; then (\n%s\n) || status=$?; fi\n", condition, expanded(s.Env)+action)
+		}
 	}
-	return script + "exit $status"
+	return script + last + "exit $status"
 }
 
-var expression = regexp.MustCompile(`\$\{\{ (.*?) \}\}`)
-
-// expand returns text as one word of the shell, with the values of GitHub's expressions.
-func (r Runner) expand(t *testing.T, text string) string {
+// facts returns what GitHub's expressions know of this job.
+func (r Runner) facts(t *testing.T) facts {
 	kubeconfig, err := os.ReadFile(r.Kubeconfig)
 	if err != nil && r.Kubeconfig != "" {
 		t.Fatal(err)
 	}
-	values := map[string]string{
-		"github.sha": r.Commit, "github.event.pull_request.head.sha || github.sha": r.Commit,
-		"github.event.merge_group.base_sha || 'HEAD^1'":      r.Before,
-		"join(github.event.pull_request.labels.*.name, ',')": strings.Join(r.Labels, ","),
-		"github.actor == 'dependabot[bot]' && secrets.KUBECONFIG == ''": strconv.FormatBool(
-			r.Dependabot && len(kubeconfig) == 0),
-		firstAttemptByLabel:  strconv.FormatBool(r.ByLabel),
-		"secrets.KUBECONFIG": string(kubeconfig), "github.token": token, "github.run_attempt": "1",
+	const repository, head, author = "shop/web", "github.event.pull_request.head.repo.full_name",
+		"github.event.pull_request.user.login"
+	known := facts{
+		"always()": "true", "cancelled()": "false", "runner.arch": "X64", head: "", author: "",
+		"github.event_name": cmp.Or(r.Event, "pull_request"), "github.repository": repository, "github.ref": "7",
+		"github.token": token, "github.run_id": fmt.Sprint(time.Now().UnixNano()), "github.run_attempt": "1",
+		"secrets.KUBECONFIG": string(kubeconfig), "hashFiles('plimsoll-report/skipped')": "",
 	}
-	variables := map[string]string{"github.run_id": "$$", "steps.install.outputs.built": "$(output install built)"}
-	return expression.ReplaceAllStringFunc(escapeAround(text), func(found string) string {
-		name := expression.FindStringSubmatch(found)[1]
-		value, known := values[name]
-		if secret, isSecret := strings.CutPrefix(name, "secrets."); isSecret && !known {
-			return shell.Quote(r.Secrets[secret])
-		}
-		if variable, isVariable := strings.CutPrefix(name, "env."); isVariable {
-			return `"$` + variable + `"`
-		}
-		if variables[name] != "" {
-			return `"` + variables[name] + `"`
-		}
-		if !known {
-			t.Fatalf("the stand-in does not know the expression %q", name)
-		}
-		return shell.Quote(value)
-	})
+	if r.Event == "" {
+		known[head] = map[bool]string{false: repository, true: "stranger/web"}[r.Fork]
+		known[author] = map[bool]string{false: "colleague", true: "dependabot[bot]"}[r.Dependabot]
+	}
+	if _, err := os.Stat(filepath.Join(r.Checkout, "plimsoll-report", "skipped")); err == nil {
+		known["hashFiles('plimsoll-report/skipped')"] = "a hash"
+	}
+	for name, value := range r.Secrets {
+		known["secrets."+name] = value
+	}
+	for name, value := range r.Variables {
+		known["vars."+name] = value
+	}
+	return known
 }
 
-// escapeAround quotes all of text for a shell, except its expressions.
-func escapeAround(text string) (escaped string) {
-	found := append(expression.FindAllString(text, -1), "")
-	for i, plain := range expression.Split(text, -1) {
-		escaped += shell.Quote(plain) + found[i]
+// writeEvent writes GitHub's event to a file, and returns its path. GitHub checks a pull request out on top of its
+// target branch. If Before is another commit, the event names that commit, as the event of a queue does.
+func (r Runner) writeEvent(t *testing.T) string {
+	type object = map[string]any
+	event := object{"action": map[bool]string{false: "synchronize", true: "labeled"}[r.ByLabel]}
+	parent, _ := exec.Command("git", "-C", r.Checkout, "rev-parse", "HEAD^1").Output() // there may be none
+	if r.Event == "merge_group" || r.Before != strings.TrimSpace(string(parent)) {
+		event["merge_group"] = object{"base_sha": r.Before}
 	}
-	return escaped
-}
-
-func (r Runner) expandedExports(t *testing.T, variables map[string]string) (script string) {
-	for name, value := range variables {
-		script += "export " + name + "=" + r.expand(t, value) + "\n"
+	if r.Event == "" && r.Before != "" {
+		labels := lists.Map(r.Labels, func(name string) object { return object{"name": name} })
+		event["pull_request"] = object{"head": object{"sha": r.Commit}, "labels": labels}
 	}
-	return script
+	path := filepath.Join(t.TempDir(), "event.json")
+	text, err := json.Marshal(event)
+	if err := cmp.Or(err, os.WriteFile(path, text, 0o644)); err != nil {
+		t.Fatal(err)
+	}
+	return path
 }
 
 func exports(variables map[string]string) (script string) {

@@ -10,28 +10,25 @@
 #    without that, use the personal access token of a user who has that role.
 # The job works on your default branch. It needs GitLab 17.8. For charts, the image needs helm too.
 weekly-sizes:
-  image: @IMAGE@
+  image: golang:1.27
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule" && $CI_PIPELINE_SCHEDULE_DESCRIPTION =~ /plimsoll/i
   resource_group: weekly-sizes
   inherit: {default: [tags]}
   environment: {name: plimsoll-weekly, action: prepare}
   variables:
-    @VARIABLES@
+    <% .Script "weekly.yml" 4 %>
     GIT_DEPTH: 0 # the history has what was tested and reverted
     GIT_STRATEGY: clone
   script:
     - |
       git fetch --quiet origin HEAD
       git checkout --quiet --detach FETCH_HEAD
-      mkdir -p .plimsoll
-      @INSTALL@
+      <% .Script "install.sh" 6 %>
     - |
       # Git asks for the token, so that no file holds it.
       git remote set-url origin "${CI_PROJECT_URL%%://*}://plimsoll@${CI_PROJECT_URL#*://}.git"
       git config --replace-all credential.helper ''
       git config --add credential.helper '!f() { echo "password=$GITLAB_TOKEN"; }; f'
-      @WEEKLY@
-  artifacts:
-    when: always
-    paths: [plimsoll-report/]
+      exec .plimsoll/plimsoll job weekly
+  artifacts: {when: always, paths: [plimsoll-report/]}

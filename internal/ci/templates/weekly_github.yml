@@ -14,29 +14,24 @@ permissions:
 concurrency:
   group: ${{ github.workflow_ref }}
 env:
-  @VARIABLES@
+  <% .Script "weekly.yml" 2 %>
 jobs:
   weekly-sizes:
     runs-on: ubuntu-24.04 # or a runner of your own that reaches the cluster
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+      - uses: <% uses "checkout" %>
         with:
           fetch-depth: 0 # the history has what was tested and reverted
           token: ${{ github.token }} # pushes the branch
       - name: Install Plimsoll
         run: |
-          rm -rf .plimsoll # of an earlier job, on a runner of your own
-          mkdir .plimsoll
-          @INSTALL@
+          <% .Script "install.sh" 10 %>
       - name: Verify, scan, and open the pull request
         env:
           GITHUB_TOKEN: ${{ github.token }}
           PLIMSOLL_KUBECONFIG: ${{ secrets.PLIMSOLL_KUBECONFIG }}
-        run: |
-          @WEEKLY@
-      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        run: exec .plimsoll/plimsoll job weekly
+      - uses: <% uses "upload-artifact" %>
         if: always()
-        with:
-          name: plimsoll-report
-          path: plimsoll-report
+        with: {name: plimsoll-report, path: plimsoll-report}

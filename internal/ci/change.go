@@ -1,0 +1,71 @@
+package ci
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"net/http"
+	"os"
+	"regexp"
+	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
+)
+
+// Change is what the host tells a job about the pull request that it runs for.
+type Change struct {
+	// Base is the commit of the target branch. It is empty in the job of a push.
+	Base string
+	// Commit is the one that is checked out. Head is the last commit of the pull request, which Commit may merge.
+	Commit, Head string
+	Labels       []string
+	// ByLabel is true if only a change of the labels has started the job.
+	ByLabel bool
+}
+
+// queuedRef is GITHUB_REF in a merge queue.
+var queuedRef = regexp.MustCompile(`/pr-(\d+)-[^/]*$`)
+
+type label struct{ Name string }
+
+// ReadChange reads the variables of this job, and on GitHub its event.
+func ReadChange(ctx context.Context) (Change, error) {
+	env := os.Getenv
+	if env("GITLAB_CI") != "" {
+		return Change{
+			Base:   cmp.Or(env("CI_MERGE_REQUEST_TARGET_BRANCH_SHA"), env("CI_MERGE_REQUEST_DIFF_BASE_SHA")),
+			Commit: env("CI_COMMIT_SHA"),
+			Head:   cmp.Or(env("CI_MERGE_REQUEST_SOURCE_BRANCH_SHA"), env("CI_COMMIT_SHA")),
+			Labels: strings.Split(env("CI_MERGE_REQUEST_LABELS"), ","),
+		}, nil
+	}
+	var event struct {
+		Action string
+		Pull   struct {
+			Head   side
+			Labels []label
+		} `json:"pull_request"`
+		Queue struct {
+			Base string `json:"base_sha"`
+		} `json:"merge_group"`
+	}
+	text, err := os.ReadFile(env("GITHUB_EVENT_PATH"))
+	if err := cmp.Or(err, json.Unmarshal(text, &event)); err != nil {
+		return Change{}, err
+	}
+	base := event.Queue.Base
+	if base == "" && event.Pull.Head.SHA != "" {
+		base = "HEAD^1" // a pull request is checked out merged
+	}
+	if number := queuedRef.FindStringSubmatch(env("GITHUB_REF")); number != nil { // this event has no labels
+		url := env("GITHUB_API_URL") + "/repos/" + env("GITHUB_REPOSITORY") + "/pulls/" + number[1]
+		_, _ = gitHub(env("GITHUB_TOKEN")).call(ctx, http.MethodGet, url, nil, &event.Pull) // or nothing is accepted
+	}
+	return Change{
+		Base:    base,
+		Commit:  env("GITHUB_SHA"),
+		Head:    cmp.Or(event.Pull.Head.SHA, env("GITHUB_SHA")),
+		Labels:  lists.Map(event.Pull.Labels, func(l label) string { return l.Name }),
+		ByLabel: strings.HasSuffix(event.Action, "labeled") && env("GITHUB_RUN_ATTEMPT") == "1",
+	}, nil
+}

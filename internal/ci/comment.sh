@@ -1,2 +1,0 @@
-if [ -f plimsoll-report/skipped ]; then set -- --only-update; else set --; fi
-.plimsoll/plimsoll comment "$@" plimsoll-report/comment.md

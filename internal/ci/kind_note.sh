@@ -1,3 +1,0 @@
-if [ -f "${comment:?}" ]; then
-  printf '\n%s\n' 'This test ran in kind on a CI runner, whose CPU figures do not transfer to your nodes.' >>"$comment"
-fi

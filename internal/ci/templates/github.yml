@@ -1,0 +1,113 @@
+# Load-tests each pull request beside its target branch, <% if .InCluster %>in your cluster<% else %>on the runner<% end %>. It deploys nothing.
+# Written by "plimsoll init --ci github", which can write it again. See Plimsoll's docs/ci.md.
+#
+# Who gets the secrets that this file names? No label changes that, and neither does who starts the job.
+# - A colleague, whose pull request comes from a branch of this repository, gets all of them.
+# - A fork gets none. Dependabot gets none. Their code is not run, so the job is red if it needs a test.<% only .NeedsSecrets %>
+# - A fork gets none. Dependabot gets none. Their code runs, so use only GitHub's own runners.<% only (not .NeedsSecrets) %>
+# - A merge queue gets all of them<% if .NeedsSecrets %> if you set the variable PLIMSOLL_TEST_QUEUE to true. Otherwise it is not tested<% end %>.
+name: limits<% .Suffix %>
+on:
+  pull_request:
+    types: [opened, synchronize, reopened, labeled, unlabeled] # a label can accept a result
+  merge_group:
+  push:<% only (or .IsCached .OnRunner) %>
+    branches: [main, master]<% only (or .IsCached .OnRunner) %>
+permissions:
+  contents: read
+  pull-requests: read
+concurrency:
+  group: limits<% .Suffix %>-${{ github.ref }}
+  cancel-in-progress: ${{ !endsWith(github.event.action, 'labeled') }} # a label waits for the running test
+jobs:
+  limits<% .Suffix %>: # make this a required check
+<%- if .NeedsSecrets %>
+    if: github.event_name == 'pull_request' || (github.event_name == 'merge_group' && vars.PLIMSOLL_TEST_QUEUE == 'true')
+<%- else if not .OnRunner %>
+    if: github.event_name != 'push'
+<%- end %>
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    env:
+      TRUSTED: >- # false for a fork and for Dependabot
+        ${{ github.event_name != 'pull_request' ||
+        (github.event.pull_request.head.repo.full_name == github.repository &&
+        github.event.pull_request.user.login != 'dependabot[bot]') }}
+    steps:
+      - uses: <% uses "checkout" %>
+        with:
+          persist-credentials: false<% only (not .OnRunner) %>
+          fetch-depth: ${{ github.event_name != 'merge_group' && 2 || 0 }} # includes the target branch
+<%- if .IsCached %>
+      - &cache
+        id: cache
+        uses: <% uses "cache" %>
+        with: {path: .plimsoll/plimsoll, key: "plimsoll-<% .Version %>-${{ runner.arch }}"}
+      - &install
+        name: Install Plimsoll
+        if: steps.cache.outputs.cache-hit != 'true'
+<%- else %>
+      - name: Install Plimsoll
+<%- end %>
+        run: &install-script |
+          <% .Script "install.sh" 10 %>
+      - uses: <% uses "cache/restore" %>
+        with: # the last result, so that a label needs no second test
+          path: plimsoll-report
+          key: result<% .Suffix %>-${{ github.ref }}-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: result<% .Suffix %>-${{ github.ref }}-
+      # To log in with OIDC instead, allow "id-token: write", and add those steps here with "if: env.TRUSTED == 'true'".<% only .InCluster %>
+      - name: Build both versions, and test them
+        env:
+          BUILD: <% quote .Build %><% only .Build %>
+          IMAGE: <% printf "%q" .Image %> # each build gets a tag<% only .Image %>
+          CHECK: <% print ".plimsoll/plimsoll check" .Arguments | quote %>
+          GITHUB_TOKEN: ${{ github.event_name == 'merge_group' && github.token || '' }} # reads the labels
+          KUBECONFIG_TEXT: ${{ env.TRUSTED == 'true' && secrets.KUBECONFIG || '' }}<% only .InCluster %>
+<%- range .OtherSecrets %>
+          <% . %>: ${{ env.TRUSTED == 'true' && secrets.<% . %> || '' }}
+<%- end %>
+        run: <% .Job %>
+      - uses: <% uses "cache/save" %>
+        if: ${{ !cancelled() }}
+        with: {path: plimsoll-report, key: "result<% .Suffix %>-${{ github.ref }}-${{ github.run_id }}-${{ github.run_attempt }}"}
+      - uses: <% uses "upload-artifact" %>
+        if: always()
+        with: {name: plimsoll-report<% .Suffix %>, path: plimsoll-report, overwrite: true}
+  comment<% .Suffix %>: # may write, so it uses no code and no cache of the pull request. It has no secret
+    needs: limits<% .Suffix %>
+    if: ${{ !cancelled() && github.event.pull_request.head.repo.full_name == github.repository }}
+    permissions: {contents: read, pull-requests: write}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+<%- if .IsCommitted %>
+      - uses: <% uses "checkout" %>
+        with: {ref: "${{ github.base_ref }}", persist-credentials: false} # the target branch
+<%- end %>
+      - uses: <% uses "download-artifact" %>
+        continue-on-error: true # the comment then says that the test did not finish
+        with: {name: plimsoll-report<% .Suffix %>, path: plimsoll-report}
+      - run: *install-script
+        if: hashFiles('plimsoll-report/skipped') == ''<% only .Compiles %>
+      - run: .plimsoll/plimsoll job comment
+        if: hashFiles('plimsoll-report/skipped') == ''<% only .Compiles %>
+        env: {GITHUB_TOKEN: "${{ github.token }}"}
+<%- if .OnRunner %>
+  baseline<% .Suffix %>: # may write, and never runs for a pull request
+    needs: limits<% .Suffix %>
+    if: github.event_name == 'push'
+    permissions: {contents: write}
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: <% uses "checkout" %>
+      - uses: <% uses "download-artifact" %>
+        with: {name: plimsoll-report<% .Suffix %>, path: plimsoll-report}
+      - run: |
+          <% .Script "baseline.sh" 10 %>
+<%- else if .IsCached %>
+  cache<% .Suffix %>: # builds Plimsoll once for all pull requests
+    if: github.event_name == 'push'
+    runs-on: ubuntu-24.04
+    steps: [*cache, *install]
+<%- end %>
