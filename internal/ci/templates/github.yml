@@ -39,11 +39,11 @@ jobs:
           persist-credentials: false<% only (not .OnRunner) %>
           fetch-depth: ${{ github.event_name != 'merge_group' && 2 || 0 }} # includes the target branch
 <%- if .IsCached %>
-      - &cache
+      - <% if not .OnRunner %>&cache <% end %># the program that an earlier job has built
         id: cache
         uses: <% uses "cache" %>
         with: {path: .plimsoll/plimsoll, key: "plimsoll-<% .Version %>-${{ runner.arch }}"}
-      - &install
+      - <% if not .OnRunner %>&install <% end %># if the cache has none
         name: Install Plimsoll
         if: steps.cache.outputs.cache-hit != 'true'
 <%- else %>
