@@ -3,6 +3,7 @@ package reports
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
@@ -31,49 +32,79 @@ func isNamedLeak(r Run) bool {
 	return leaks && r.Check.FailsBy(baseline.Growth)
 }
 
-// leakLine returns the sentence that names the place of a leak, or else says what the leak test could have seen. It
-// returns "" if the check has no such test.
-func leakLine(r Run) string {
-	test := r.Check.LeakTest
-	leak, leaks := test.Leak()
+// leakHeadline returns the verdict of any command on a leak, or "" if the run has found none.
+func leakHeadline(r Run) string {
+	leak, leaks := leakTestOf(r).Leak()
 	switch {
-	case leaks && r.Check.Judgement == trial.Pass: // the check judges no change
-		return clean("Container " + leak.String() + ". " + leak.Where())
-	case leaks:
-		return clean(leak.Where())
-	case test == nil || r.Check.Judgement != trial.Pass:
+	case !leaks || trialsTone(r) == document.Good:
 		return ""
-	case test.Untested != "":
-		return "Leaks were not tested, because " + clean(test.Untested) + "."
+	case len(r.Goal.Before) > 1:
+		return clean("In this version, " + leak.String())
 	}
-	return noLeakLine(r, test)
+	return "This version " + leak.Clause()
 }
 
-// stillGrows reports whether the test has ended while something grew by more than its noise. The test may be nil.
-func stillGrows(test *trial.LeakTest) bool {
-	return test != nil && slices.ContainsFunc(test.Growth, func(l trial.Leak) bool {
-		return l.Trend == trial.Unclear && l.PerHour >= l.Smallest
-	})
+// leakLine returns the sentence that names the place of a leak, or else says what the leak test could have seen. It
+// returns "" if the run has no such test, or has not passed.
+func leakLine(r Run) string {
+	test := leakTestOf(r)
+	leak, leaks := test.Leak()
+	switch {
+	case leaks && leakHeadline(r) == "": // an earlier version has let such a check pass
+		return clean("Container " + leak.String() + ". " + leak.Where())
+	case leaks:
+		return clean(strings.TrimSpace(leak.Where() + " " + unreadHeapLine(leak)))
+	case test == nil || trialsTone(r) != document.Good:
+		return ""
+	case test.Doubt() != "": // the same
+		return sentence(test.Doubt())
+	}
+	return clean(noLeakLine(r, test))
 }
 
 // noLeakLine returns the sentences that say how many requests a leak test has sent, and what it could have seen.
 func noLeakLine(r Run, test *trial.LeakTest) string {
 	text := fmt.Sprintf("No leak showed in %d requests", test.Hits)
+	if slices.ContainsFunc(test.Growth, func(l trial.Leak) bool { return l.Trend == trial.Slow }) {
+		text = fmt.Sprintf("It grew no faster than the base version in %d requests", test.Hits)
+	}
 	if test.Speedup >= 1.5 {
 		text += fmt.Sprintf(", sent %.0f times as fast", test.Speedup)
 	}
-	smallest := map[trial.LeakKind]float64{}
+	if test.Failed > 0 {
+		text += fmt.Sprintf("; %d more failed", test.Failed)
+	}
+	all := []string{text + "."}
+	if slices.ContainsFunc(test.Growth, func(l trial.Leak) bool { return l.Reused }) {
+		all = append(all, "Its memory grew at first, but later requests reused that memory, as with a cache.")
+	}
+	ofKind := map[trial.LeakKind]trial.Leak{}
 	for _, l := range test.Growth {
 		if l.Container == mainContainer(r) {
-			smallest[l.Kind] = l.Smallest
+			ofKind[l.Kind] = l
 		}
 	}
-	mebibytes := func(kind trial.LeakKind) string { return fmt.Sprintf("%.0fMi", max(smallest[kind]/(1<<20), 1)) }
-	if smallest[trial.HeapLeak] > 0 {
-		return fmt.Sprintf("%s. The test would have seen %s an hour in the heap, and %s outside it.", text,
-			mebibytes(trial.HeapLeak), mebibytes(trial.NativeLeak))
+	smallest := func(kind trial.LeakKind) string { return fmt.Sprintf("%.0fMi", max(ofKind[kind].Smallest/(1<<20), 1)) }
+	if _, hasHeap := ofKind[trial.HeapLeak]; hasHeap {
+		all = append(all, fmt.Sprintf("The test would have seen %s an hour in the heap, and %s outside it.",
+			smallest(trial.HeapLeak), smallest(trial.NativeLeak)))
+	} else {
+		all = append(all, "The test would have seen "+smallest(trial.MemoryLeak)+" an hour.")
 	}
-	return fmt.Sprintf("%s. The test would have seen %s an hour.", text, mebibytes(trial.MemoryLeak))
+	all = append(all, unreadHeapLine(ofKind[trial.MemoryLeak]))
+	if slices.Contains(test.UnreadProcesses, mainContainer(r)) {
+		all = append(all, "Descriptors, threads and connections were not counted, because its processes are hidden.")
+	}
+	return strings.Join(slices.DeleteFunc(all, func(s string) bool { return s == "" }), " ")
+}
+
+// unreadHeapLine returns the sentences that say why memory was judged in place of a heap, or "" if it was not.
+func unreadHeapLine(l trial.Leak) string {
+	if l.UnreadHeap == "" {
+		return ""
+	}
+	cause, remedy := l.UnreadHeap.Explain()
+	return "The heap could not be read, because " + cause + ". " + remedy + "."
 }
 
 // placesTable returns the ten places of the leak that grow most. It has no rows if none is known.

@@ -69,7 +69,7 @@ func afterSearch(r Run) []document.Step {
 		return advice("more CPU or memory will not help: find the bottleneck in the service or its dependencies")
 	case result.Leak != nil:
 		return advice(keepValues + "fix the leak")
-	case len(result.Unsettled) > 0:
+	case len(result.Unsettled) > 0 || result.LeakTest.Doubt() != "":
 		return advice(keepValues + "look for a leak or run a longer soak")
 	}
 	return advice(keepValues + "run it again when the cause above is gone")
@@ -155,7 +155,7 @@ func afterCheck(r Run) []document.Step {
 		return advice("undo that in the scenario file, or have a maintainer accept the weaker test")
 	case c.FailsBy(baseline.Growth):
 		return advice("fix the leak, because no limit does; " +
-			"if it is a cache that fills more slowly than the test could show, set check.accepted_growth")
+			"if it is a cache whose entries live for over ten minutes, set check.accepted_growth")
 	case c.Filling && c.Judgement != trial.Fail:
 		return advice("look for a memory leak, or watch the memory for longer")
 	case c.Judgement == trial.Inconclusive:

@@ -17,14 +17,10 @@ import (
 func addSearch(d *document.Document, r Run) {
 	result, _ := r.ended()
 	d.Why = []string{whyFound(r)}
-	test := result.LeakTest
-	switch leak, leaks := test.Leak(); {
-	case leaks && result.Verified: // the reason of the result does not name the leak
-		d.Why = append(d.Why, clean("Container "+leak.String()+". "+leak.Where()))
-	case leaks:
-		d.Why = append(d.Why, clean(leak.Where()))
-	case result.Verified && test != nil && test.Untested == "" && !stillGrows(test):
-		d.Why = append(d.Why, noLeakLine(r, test))
+	if line := leakLine(r); leakHeadline(r) != "" {
+		d.Why = []string{line, leakAdvice + " No memory request or limit is lowered."}
+	} else if line != "" {
+		d.Why = append(d.Why, line)
 	}
 	d.Tables = []document.Table{changesTable(r)}
 	d.Facts = []string{Cost(r), whyDearer(r), reservedFact(r), spareCPUFact(r)}
@@ -89,10 +85,9 @@ func whyFound(r Run) string {
 // slowGrowth has a sentence for each container whose memory still rose at the end of the last soak that waited for it.
 func slowGrowth(r Run) (all []string) {
 	soak, _ := lastOf(r.Trials, func(t trial.Trial) bool { return passed(t) && t.Step.Settle != nil && t.Step.PlateauIn == 0 })
-	result, _ := r.ended()
 	for _, g := range soak.Verdict.Growth {
 		if g.Trend == trial.Slow && trialsTone(r) == document.Good {
-			all = append(all, clean("At the end of the soak, "+g.WhyUnder(soak.Step.Settings, result.Settings)+"."))
+			all = append(all, clean("At the end of the soak, "+g.Why+"."))
 		}
 	}
 	return all

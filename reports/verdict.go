@@ -44,10 +44,9 @@ func outcomeText(r Run) string {
 		return "Stopped by an error"
 	case result.Verified && result.Breaks():
 		return "Values found, but they conflict with the cluster's settings: do not apply them yet"
+	case leakHeadline(r) != "":
+		return leakHeadline(r)
 	case r.Check != nil && r.Check.Filling && r.Check.Judgement == trial.Inconclusive:
-		if leak, leaks := r.Check.LeakTest.Leak(); leaks {
-			return "This workload " + leak.Clause()
-		}
 		return "Memory keeps growing towards its limit"
 	case r.Check != nil:
 		return checkHeadline(r)
@@ -185,11 +184,9 @@ func caveats(r Run) (all []caveat) {
 	add(together(r) == trial.Inconclusive, "the trial with the autoscalers could not be judged", whyTogether(r))
 	add(len(failedStalls(r)) > 0, "a memory limit does not survive a stall", "")
 	add(r.searches() && result.Outcome != trial.Derived, "they may be larger than needed", "")
-	leakTest := leakTestOf(r)
-	_, leaks := leakTest.Leak()
+	_, leaks := leakTestOf(r).Leak() // only an earlier version has passed beside these two
 	add(leaks, "it leaks", "")
-	add(!leaks && leakTest != nil && leakTest.Untested != "", "leaks were not tested", "")
-	add(r.searches() && !leaks && stillGrows(leakTest), "a leak is not ruled out", "")
+	add(!leaks && leakTestOf(r).Doubt() != "", "a leak is not ruled out", "")
 	if c := r.Check; c != nil {
 		add(c.Unseen != "", "a regression could have gone unseen", "")
 		add(lacksComparison(r), "it was not compared with the base version", "")
@@ -199,10 +196,10 @@ func caveats(r Run) (all []caveat) {
 		add(c.FailedIn > 0, "that rate also failed once", fmt.Sprintf("The same rate failed in trial %d, so leave room below it.", c.FailedIn))
 	}
 	add(r.File.Workload.MaySwap, "the container may have used swap", "")
-	isJudged := r.Check != nil && soak.Step.Settle != nil && soak.Step.Settle.Leaks // an earlier version has stored it
+	isJudged := leakTestOf(r) != nil
 	add(grows(true, trial.Grows) && !isJudged, "memory still grows", "")
 	add(grows(false, trial.Grows), "the service got slower during the soak", "")
-	mayLeak := grows(true, trial.Unclear) && !grows(true, trial.Grows) && soak.Step.PlateauIn == 0
+	mayLeak := grows(true, trial.Unclear) && !grows(true, trial.Grows) && !isJudged && soak.Step.PlateauIn == 0
 	add(mayLeak && !looksLevel(r), "a memory leak is not ruled out", "The soak was too short to tell: "+longer+".")
 	add(r.searches() && soak.Verdict.UsedUp != "", "one limit has no headroom", "")
 	add(autoscaling.TargetUntested(r.Trials, result), "the HPA's target is not tested", "")

@@ -61,7 +61,7 @@ func ColdUseOf(t Trial, container string, warm WarmUse) (most *ColdUse) {
 			for cold < len(windows) && slices.Max(windows[cold:min(cold+2, len(windows))]) > stillCold*warm.P95 {
 				use.Warming, cold = max(use.Warming, windows[cold]), cold+1
 			}
-			use.WarmAfter = time.Duration(cpu.hours() * float64(time.Hour) * float64(cold) / float64(len(windows))).Round(usageWindow)
+			use.WarmAfter = time.Duration(cpu.span() * float64(time.Hour) * float64(cold) / float64(len(windows))).Round(usageWindow)
 		}
 		if most == nil || use.Starting > most.Starting {
 			most = &use

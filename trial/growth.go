@@ -1,10 +1,8 @@
 package trial
 
 import (
-	"cmp"
 	"fmt"
 	"math"
-	"slices"
 	"strconv"
 	"time"
 
@@ -96,17 +94,17 @@ func growthOf(goal Goal, step Step, o Observation, margins []sloMargin) []Growth
 // judgeTime judges response times, for which i is -1, or the CPU time per hit of the container at that index.
 func judgeTime(g Growth, o Observation, i int, margins []sloMargin) Growth {
 	c := courseOf(g, o, i)
-	hours, grown, steady := o.Window.Hours(), 0.0, false
+	hours := o.Window.Hours()
+	t, _ := c.medians().trend(0)
 	if len(c.at) >= growthSamples {
-		g.PerHour, hours = new(0.0), c.hours()
-		*g.PerHour, steady = riseOf(c.at, c.values, median)
-		grown = *g.PerHour * hours
+		g.PerHour, hours = &t.slope, c.span()
 	}
+	grown := t.slope * hours
 	least := c.leastGrowth(timeGrowth, 0)
 	if g.Metric == metric.ResponseTime {
 		least = c.leastGrowth(timeGrowth, responseTimeNoise.Seconds())
 	}
-	if steady && grown > least {
+	if t.steady && grown > least {
 		g.Trend, g.Why = Grows, fmt.Sprintf("%s grows by %s an hour", g.name(), g.amount(*g.PerHour))
 		g.reach(o, i, margins, median(c.values), grown)
 		return g
@@ -119,7 +117,7 @@ func (c course) leastGrowth(ratio, noise float64) float64 {
 	if len(c.at) < 2 {
 		return math.Inf(1)
 	}
-	return max(ratio*median(c.values), noise) * max(1, longSoak.Hours()/c.hours())
+	return max(ratio*median(c.values), noise) * max(1, longSoak.Hours()/c.span())
 }
 
 // notGrowing completes a figure that was not seen to grow. least is the growth that would have counted.
@@ -131,9 +129,11 @@ func (g Growth) notGrowing(question string, hours, least float64) Growth {
 	case g.PerHour == nil:
 		g.Why = "too few samples to " + question
 	case *g.PerHour*hours <= least/2:
-		g.Trend, g.Why = Flat, fmt.Sprintf("%s grew by less than %s in %s", g.name(), g.amount(least/2), length)
+		g.Trend = Flat
+		g.Why = fmt.Sprintf("after %s, %s grew by less than %s an hour", length, g.name(), g.amount(least/2/hours))
 	default:
-		g.Why = fmt.Sprintf("%s grew by %s in %s; only a longer soak can tell whether it goes on", g.name(), g.amount(*g.PerHour*hours), length)
+		g.Why = fmt.Sprintf("after %s, %s grew by %s an hour; only a longer soak can tell whether it goes on",
+			length, g.name(), g.amount(*g.PerHour))
 	}
 	return g
 }
@@ -163,19 +163,6 @@ func courseOf(g Growth, o Observation, i int) (c course) {
 		c.at, c.values = append(c.at, s.At.Hours()), append(c.values, value)
 	}
 	return c
-}
-
-// riseOf returns the growth per hour. steady means more than chance (1%), and in both halves: a filling cache grows in the first
-// only, a single step in one. Each of the 24 blocks is long enough for a garbage collection.
-func riseOf(at, values []float64, level func([]float64) float64) (perHour float64, steady bool) {
-	n := min(24, len(at)/2)
-	times, levels := make([]float64, n), make([]float64, n)
-	for b := range n {
-		from, to := b*len(at)/n, (b+1)*len(at)/n
-		times[b], levels[b] = median(at[from:to]), level(values[from:to])
-	}
-	first, second := theilSen(times[:n/2], levels[:n/2]), theilSen(times[n/2:], levels[n/2:])
-	return theilSen(times, levels), mannKendall(levels) > 2.33 && min(first, second) > 0.3*max(first, second)
 }
 
 // reach adds when a time reaches its limit at this pace. It assumes that CPU usage and all quantiles grow like the figure, and
@@ -217,45 +204,4 @@ func (g Growth) amount(value float64) string {
 		return units.Number(value/float64(scenarios.MiB)) + "Mi"
 	}
 	return secondsText(value)
-}
-
-func median(x []float64) float64 {
-	if len(x) == 0 {
-		return 0
-	}
-	s := slices.Sorted(slices.Values(x))
-	return (s[(len(s)-1)/2] + s[len(s)/2]) / 2
-}
-
-// theilSen is the median slope between all pairs of points; a quarter of outliers does not move it. 0 if no two t differ.
-//
-//	(0, 1), (1, 2), (2, 30), (3, 4): slopes 1, 14.5, 1, 28, 1, −26 → 1
-//
-// P. K. Sen, JASA 63 (1968), p. 1379, https://doi.org/10.1080/01621459.1968.10480934
-func theilSen(t, y []float64) float64 {
-	var slopes []float64
-	for i := range t {
-		for j := i + 1; j < len(t); j++ {
-			if t[j] != t[i] {
-				slopes = append(slopes, (y[j]-y[i])/(t[j]-t[i]))
-			}
-		}
-	}
-	return median(slopes)
-}
-
-// mannKendall is Z, the significance of a trend in y, which is in order of time:
-//
-//	Z = (S ∓ 1) / √(n(n−1)(2n+5)/18)     S: rising pairs less falling pairs     (1, 2, 3, 4): S = 6, Z = 1.70
-//
-// H. B. Mann, Econometrica 13 (1945), p. 245, https://doi.org/10.2307/1907187
-func mannKendall(y []float64) float64 {
-	s := 0
-	for i := range y {
-		for _, later := range y[i+1:] {
-			s += cmp.Compare(later, y[i])
-		}
-	}
-	n := float64(len(y))
-	return float64(s-cmp.Compare(s, 0)) / math.Sqrt(n*(n-1)*(2*n+5)/18)
 }

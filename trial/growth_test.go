@@ -48,19 +48,19 @@ func TestGrowthOfMemory(t *testing.T) {
 		{"a leak in a soak sampled by a kubelet", 10 * time.Minute, 12 * time.Second, line(200, 240), 0, Grows, "the memory of app grows by 2"},
 		{"a collector's sawtooth", 30 * time.Minute, time.Second, line(300, 300).collected(150, 41), 600, Flat, "the memory of app grew by less than"},
 		{"a leak under a sawtooth", 30 * time.Minute, time.Second, line(300, 360).collected(150, 41), 600, Grows, "the memory of app grows by 1"},
-		{"a cache that is full after a third", 30 * time.Minute, time.Second, cache(0.33), 300, Unclear, "only a longer soak can tell whether it goes on"},
+		{"a cache that is full after a third", 30 * time.Minute, time.Second, cache(0.33), 300, Flat, ""},
 		{"a cache that is full after a tenth", 30 * time.Minute, time.Second, cache(0.1), 300, Flat, ""},
 		{"one step", 30 * time.Minute, time.Second, func(u float64) float64 { return 200 + 30*math.Floor(u+0.4) }, 300, Unclear, ""},
 
 		// A heap of 600Mi that still fills evenly by 20Mi looks in every sample like a leak of 40Mi an hour, and is the more likely
 		// of the two: 3 % is too little to warn. An hour at the same pace is a warning, with the time that is left.
-		{"a heap that fills by 20Mi in half an hour", 30 * time.Minute, time.Second, line(600, 620), 720, Unclear, "the memory of app grew by 19.5Mi in 30m0s; only a longer soak"},
+		{"a heap that fills by 20Mi in half an hour", 30 * time.Minute, time.Second, line(600, 620), 720, Unclear, "Mi an hour; only a longer soak"},
 		{"the same for an hour", time.Hour, time.Second, line(600, 640), 720, Grows, "would reach a limit of 720Mi"},
 		{"a heap that fills by a fifth in the 2 minutes of a default soak", 2 * time.Minute, time.Second, line(300, 360), 4096, Unclear,
 			"too short to rule out a memory leak of app: soak for 5 minutes or more"},
 		{"a leak that doubles memory in 2 minutes", 2 * time.Minute, time.Second, line(100, 200), 256, Grows, "256Mi in 1 min"},
 
-		{"a small container: 400Ki more", 30 * time.Minute, time.Second, line(3, 3.4), 16, Flat, "the memory of app grew by less than 0.5Mi in 30m0s"},
+		{"a small container: 400Ki more", 30 * time.Minute, time.Second, line(3, 3.4), 16, Flat, "the memory of app grew by less than 1Mi an hour"},
 		{"too few samples", 2 * time.Minute, 12 * time.Second, line(100, 200), 0, Unclear, "too short to rule out a memory leak of app: soak for 5 minutes or more"},
 		{"too few samples in a long soak", 10 * time.Minute, time.Minute, line(100, 200), 0, Unclear, "too few samples to rule out a memory leak of app"},
 		{"none", 10 * time.Minute, time.Hour, line(100, 200), 256, Unclear, "too few samples to rule out a memory leak of app"},
@@ -134,23 +134,14 @@ func TestASoakWaitsOnlyForGrowthThatMatters(t *testing.T) {
 	}
 }
 
-func TestAForecastNamesTheRecommendedLimit(t *testing.T) {
-	limitOf := func(mib scenarios.Bytes) Settings {
-		return Settings{{Container: "app", Resources: scenarios.Resources{MemoryLimit: mib * scenarios.MiB}}}
+func TestSteadyGrowthThatBeginsLate(t *testing.T) {
+	var late, step []float64
+	for i := range 48 {
+		late = append(late, 50+max(float64(i)-20, 0))
+		step = append(step, 50+20*float64(i/30))
 	}
-	const growth = "the memory of app grows by 200Mi an hour"
-	g := Growth{
-		Container: "app", PerHour: new(float64(200 * scenarios.MiB)), TimeToLimit: new(15 * time.Hour),
-		Why: growth + ", and would reach a limit of 4000Mi in 15 h",
-	}
-	for recommended, want := range map[scenarios.Bytes]string{
-		4000: g.Why,
-		1500: growth + ", and would reach a limit of 1500Mi in 2 h 30 min",
-		0:    growth,
-	} {
-		if got := g.WhyUnder(limitOf(4000), limitOf(recommended)); got != want {
-			t.Errorf("at %dMi: %q, want %q", recommended, got, want)
-		}
+	if late, step := SteadyGrowth(late, 1), SteadyGrowth(step, 1); late != 1 || step != 0 {
+		t.Errorf("a leak in the second half: %v, want 1; a single step: %v, want 0", late, step)
 	}
 }
 

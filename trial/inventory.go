@@ -16,11 +16,13 @@ const (
 // IsMemory reports whether amounts of this kind are bytes.
 func (k LeakKind) IsMemory() bool { return k == HeapLeak || k == NativeLeak || k == MemoryLeak }
 
-// The languages of which Plimsoll can read more than the kernel shows.
+// The languages whose garbage a leak test has collected.
 const (
 	Java   = "Java"
 	NodeJS = "Node.js"
 	Go     = "Go"
+	DotNet = ".NET"
+	Ruby   = "Ruby"
 )
 
 // Inventory is what the processes of a container held at one instant. It is taken every few seconds.

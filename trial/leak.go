@@ -3,9 +3,11 @@ package trial
 import (
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
@@ -15,8 +17,12 @@ type LeakTest struct {
 	// Hits were answered in the longest run of one Pod, at Speedup times the rate of the soak.
 	Hits    int64   `json:"hits"`
 	Speedup float64 `json:"speedup"`
-	// Untested says why a leak might not have shown. It is absent if everything could be read.
+	// Failed hits were sent in a trial of the leak test, and got an error or no reply.
+	Failed int64 `json:"failed_hits,omitempty"`
+	// Untested says why the test has not looked for leaks. It is absent if the test has.
 	Untested string `json:"untested,omitempty"`
+	// UnreadProcesses names the containers whose descriptors, threads and connections could not be counted.
+	UnreadProcesses []string `json:"unread_processes,omitempty"`
 	// Growth has an entry for each thing that was watched in each container. Leaks come first, the most urgent one
 	// before the others.
 	Growth []Leak `json:"growth"`
@@ -26,8 +32,12 @@ type LeakTest struct {
 type Leak struct {
 	Container string   `json:"container"`
 	Kind      LeakKind `json:"kind"`
-	// Trend is Unclear while the growth is only a suspicion, and Slow if the version before grows as fast.
+	// Trend is Unclear while the growth is not explained, and Slow if the version before grows as fast.
 	Trend Trend `json:"trend"`
+	// Reused is true if memory grew at first, but a later burst added clearly less, as it does to a cache.
+	Reused bool `json:"reused,omitempty"`
+	// UnreadHeap says why the container's memory is judged in place of its heap. It is absent if there is no such heap.
+	UnreadHeap UnreadHeap `json:"unread_heap,omitempty"`
 	// After is the growth with each hit, and Before is that of the version before, if that is known.
 	After  float64  `json:"after_per_hit"`
 	Before *float64 `json:"before_per_hit,omitempty"`
@@ -58,6 +68,45 @@ func (t *LeakTest) Leak() (_ Leak, found bool) {
 	}
 	return t.Growth[0], true
 }
+
+// Unexplained returns growth of which the test has shown neither that it is a leak nor that it stops. It returns
+// false if there is none. The test may be nil.
+func (t *LeakTest) Unexplained() (_ Leak, found bool) {
+	if t == nil {
+		return Leak{}, false
+	}
+	return lists.Find(t.Growth, func(l Leak) bool { return l.Trend == Unclear })
+}
+
+// NoteEnd records why the test has not ruled a leak out, if the cause is in its trials. isCutShort is true if a further
+// trial was due.
+func (t *LeakTest) NoteEnd(tested []Trial, isCutShort bool) {
+	hasPassed := slices.ContainsFunc(tested, func(t Trial) bool { return t.Verdict.Judgement == Pass })
+	_, isOpen := t.Unexplained()
+	switch {
+	case len(tested) > 0 && !hasPassed:
+		t.Untested = "the leak test failed: " + tested[len(tested)-1].Verdict.Why
+	case isCutShort && (isOpen || len(tested) == 0):
+		t.Untested = "the run ended before the leak test did. A larger --max-time may help"
+	}
+}
+
+// Doubt returns why a test that has found no leak can't rule one out, or "" if it can. The test may be nil.
+func (t *LeakTest) Doubt() string {
+	l, isOpen := t.Unexplained()
+	switch {
+	case isOpen && t.Untested != "":
+		return l.String() + ", and " + t.Untested
+	case isOpen:
+		return l.String() + ", and the leak test could not tell whether that stops"
+	case t != nil && t.Untested != "":
+		return "leaks were not tested, because " + t.Untested
+	}
+	return ""
+}
+
+// RunsOutSoon reports whether the growth would use up its room within an hour.
+func (l Leak) RunsOutSoon() bool { return l.RunsOut != "" && l.TimeToLimit < horizon }
 
 // String returns a clause about the growth, which calls it a leak only if it is one.
 func (l Leak) String() string {

@@ -3,6 +3,7 @@ package trial
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -16,12 +17,15 @@ import (
 const (
 	// MostSpeedup is the factor on the soak's rate at which an hour's traffic takes three minutes.
 	MostSpeedup = 20
-	// A trial that begins a faster run lasts firstLeakTrial, and any other lasts leakTrial.
-	firstLeakTrial, leakTrial = 45 * time.Second, 70 * time.Second
-	// longestRun limits the load of one Pod, and longestLeakTest that of all Pods together.
-	longestRun, longestLeakTest = 6 * time.Minute, 8 * time.Minute
-	// lifeInLeakTest is how long the room of a container has to last, so that a leak is watched for leastWatch.
-	lifeInLeakTest = 4 * time.Minute
+	// A trial that begins or repeats a burst lasts burstTrial, or usualTrial at the usual rate. Most others last
+	// leakTrial.
+	burstTrial, usualTrial, leakTrial = 45 * time.Second, 90 * time.Second, 70 * time.Second
+	// longestBurst limits the time in which a Pod gets more hits to lift its growth out of the noise, or fill a cache.
+	longestBurst = 6 * time.Minute
+	// longestRepeat limits the last part of the experiment at the usual rate.
+	longestRepeat = 4 * time.Minute
+	// The first burst and the usual rate after it may fill roomForBurst of the room, and the repeat roomForRepeat.
+	roomForBurst, roomForRepeat = 0.55, 0.2
 	// DumpAfter is the age at which a Go program is made to list its goroutines, which ends that program.
 	DumpAfter = 25 * time.Second
 	// mostRateOfDump keeps that list below the size at which a kubelet rotates a log.
@@ -32,76 +36,187 @@ const (
 // It returns false if the test is over. before has the trials of the version before, and may be empty.
 func (g Goal) NextLeakTrial(trials, before []Trial) (Step, bool) {
 	runs := podRunsOf(trials)
-	if len(runs) == 0 || !g.MayGoOn(g.Tuning.Confirm) {
+	if len(runs) == 0 {
 		return Step{}, false
 	}
-	judge := g.judgeOf(runs)
-	step, more := judge.followUp(runs, trials, before)
-	var spent time.Duration
-	var withoutLoad int
+	withoutLoad := 0
 	for _, t := range trials {
-		if t.Step.Purpose == LiveData {
-			for _, s := range t.Observation.Seconds {
-				spent += s.Length()
-			}
-		}
 		if t.Step.Purpose == LiveData && len(t.Observation.Seconds) == 0 {
 			withoutLoad++
 		}
 	}
 	isBroken := withoutLoad > 1 || (withoutLoad > 0 && trials[len(trials)-1].Verdict.Judgement == Fail)
-	if more && spent+step.For <= longestLeakTest+judge.settledAfter && !isBroken {
+	if step, more := g.judgeOf(runs).followUp(runs, before); more && !isBroken {
 		return step, true
 	}
 	return g.trialForPlace(runs, trials, before)
 }
 
-// followUp returns the next trial while a suspicion is open, or while a leak might not have shown.
-func (g leakJudge) followUp(runs []podRun, trials, before []Trial) (Step, bool) {
+// followUp returns the next trial while growth is not explained, or while a leak might not have shown.
+func (g leakJudge) followUp(runs []podRun, before []Trial) (Step, bool) {
+	const mostRuns = 3
 	run := runs[len(runs)-1]
-	test := g.JudgeLeaks(trials, before, false)
-	all := g.watch(run, before, false)
-	has := func(is func(watched) bool) bool { return slices.ContainsFunc(all, is) }
-	// A search has no version before that would excuse a warm-up. Its soak has also shown that the memory fits into the
-	// headroom, so memory that also holds garbage and code has to grow steadily to be worth more time.
-	isOpen := slices.ContainsFunc(test.Growth, func(l Leak) bool {
-		mayWarmUp := runs[0][0].Step.sizes() && (l.Kind == MemoryLeak || l.Kind == NativeLeak)
-		return l.Trend == Unclear && (l.Steady || !mayWarmUp)
-	})
-	step := run.last().Step
-	if _, found := test.Leak(); found || len(all) == 0 {
+	judged, latest := g.watchAll(runs, before), g.watch(run, before)
+	has := func(is func(watched) bool) bool { return slices.ContainsFunc(judged, is) }
+	isOutOfRuns := len(runs) > mostRuns && runs[len(runs)-1-mostRuns].isLeakTest()
+	if len(latest) == 0 || isOutOfRuns || has(func(w watched) bool { return w.Trend == Grows }) {
 		return Step{}, false
 	}
-	hits, took, isFaster := all[0].hits, all[0].took, g.isFaster(step)
+	isOpen := has(func(w watched) bool { return w.Trend == Unclear })
+	// A search has no version before that would excuse a warm-up, so there a mere suspicion has to be steady.
+	isSuspect := has(func(w watched) bool { return w.isSuspect && (w.Steady || !runs[0][0].Step.sizes()) })
+	followsTime := has(func(w watched) bool { return w.followsTime })
+	lasts := g.hitsUntilFull(run, latest)
 	switch {
 	case !run.isLeakTest():
-		step = g.leakTrialAt(g.speedupAfter(run, all), run[0])
-		hasUnreadHeap := len(step.CollectedHeaps) > len(run[0].Step.CollectedHeaps)
-		return step, !run.wasKilled() && (isOpen || g.isFaster(step) || hasUnreadHeap)
-	case isFaster && all[0].ranOut:
-		step = g.leakTrialAt(hits/lifeInLeakTest.Hours()/g.hitsPerHour(run), run[0])
-		step.Reason = "it ran out at a higher rate, as a cache with a time to live may: the leak test again, more slowly"
+		step := g.leakTrialAt(g.speedupAfter(run, lasts), run[0])
+		isDue := isOpen || isSuspect || g.isFaster(step) || g.hasUnreadHeap(run[0])
+		if !g.MayGoOn(g.Tuning.Confirm) { // the user has chosen the length of the test, so only clear growth adds to it
+			isDue = has(watched.isClearInShortSoak)
+		}
+		return step, isDue && !run.wasKilled()
+	case latest[0].ranOut:
+		step := g.leakTrialAt(g.speedupWithin(run, lasts), run[0])
+		step.Reason = "it ran out at a higher rate, as a cache may: the leak test again, more slowly"
 		step.Fresh = true
-		return step, took < leastWatch
-	case all[0].ranOut:
-		return Step{}, false
-	case isFaster && (g.mostSpeedup(run.last()) == 1 || (took >= leastWatch && has(watched.mayFollowTime))):
-		return g.leakTrialAt(1, run[0]), true
+		return step, g.isFaster(run[0].Step) && len(g.beforeRepeat(run)) == len(run)
 	}
-	step.Fresh = false
-	step.For = leakTrial
+	hasFewHits := len(run) == 1 && latest[0].hits < 0.9*usualTrial.Hours()*g.hitsPerHour(run)
+	awaitsReadings := hasFewHits || slices.ContainsFunc(latest, func(w watched) bool {
+		return !w.known && w.Kind.IsMemory() && (len(w.at) > 0 || len(run) == 1)
+	})
+	hasRested := g.isFaster(run[0].Step) && !g.isFaster(run.last().Step)
+	step, goesOn := g.longerBurst(run, lasts)
+	switch {
+	case goesOn && !hasRested && (isOpen || isSuspect || followsTime || awaitsReadings):
+		return step, true
+	case followsTime && !isOpen && !hasRested:
+		step = g.leakTrialAt(1, run[0])
+		step.Reason = "it may grow with the time, and not with the requests: the leak test again, at the usual rate"
+		step.Fresh = true
+		return step, true
+	}
+	step, goesOn = g.nextOfExperiment(run, lasts)
+	return step, goesOn && (isOpen || (hasRested && len(g.beforeRepeat(run)) == len(run)))
+}
+
+// isClearInShortSoak reports whether growth has lasted for too long, or runs out too soon, to be taken for a warm-up.
+func (w watched) isClearInShortSoak() bool {
+	return w.isFastEnough() && (w.took >= leastLife || (w.took >= leastWritten && w.RunsOutSoon()))
+}
+
+// needsMoreHits reports whether the run has had neither an hour's traffic nor longestBurst.
+func (g Goal) needsMoreHits(run podRun) bool {
+	hits, took := run.load()
+	return took+leakTrial <= longestBurst && (took < leastWatch || hits < g.hitsPerHour(run))
+}
+
+// longerBurst returns one more trial at the rate that the service has answered so far. It returns false if the run has
+// had enough hits, or if the service has no room for a longer burst. lasts is as hitsUntilFull returns it.
+func (g leakJudge) longerBurst(run podRun, lasts float64) (Step, bool) {
+	hits, took := run.load()
+	answered := g.answeredSpeedup(run)
+	step := g.onSamePods(run, answered, leakTrial, "it still grows, or is not read yet: the leak test goes on")
 	// The trial that completes an hour's traffic is as long as that takes, with a margin.
 	if rest := 1.1 * took.Seconds() * (g.hitsPerHour(run)/hits - 1); rest < 1.4*leakTrial.Seconds() {
 		step.For = max(time.Duration(rest)*time.Second, leastWatch-took, 2*LookEvery)
 	}
-	step.Reason = "it still grows, or is not read yet: the leak test goes on"
-	awaitsReadings := has(func(w watched) bool {
-		return !w.known && w.Kind.IsMemory() && (len(w.at) > 0 || len(run) == 1)
-	})
-	return step, (isOpen || awaitsReadings) && !g.hasLasted(run, all[0].series)
+	if answered > 1 {
+		spareHours := (g.spareHits(run, lasts)-hits)/g.hitsPerHour(run) + took.Hours()
+		step.For = time.Duration(min(step.For.Seconds(), spareHours*time.Hour.Seconds()/(answered-1))) * time.Second
+	}
+	return step, step.For >= 2*LookEvery && g.needsMoreHits(run) && g.mostSpeedup(run.last()) >= answered
 }
 
-func (w watched) mayFollowTime() bool { return w.followsTime }
+// nextOfExperiment returns the trial at the usual rate that follows the burst, or the repeat of that burst. It returns
+// false once the experiment is over.
+func (g leakJudge) nextOfExperiment(run podRun, lasts float64) (Step, bool) {
+	const question = "is it a cache or a leak? "
+	left := g.repeatsAfter()
+	for _, t := range run {
+		left -= t.Step.For
+	}
+	burst := g.burst(run)
+	switch {
+	case left > 0 && len(burst) > 0:
+		return g.onSamePods(run, 1, left, question+"The usual rate, until the entries of a cache have expired"), true
+	case left > 2*leakTrial:
+		return g.onSamePods(run, 1, leakTrial, question+"The leak test goes on until a cache would be full"), true
+	case left > 0:
+		return g.onSamePods(run, 1, left, question+"The leak test goes on until a cache would be full"), true
+	}
+	speedup := 1.0
+	followsClock := func(w watched) bool { return w.growth.followsClock && w.Trend == Unclear }
+	if len(burst) > 0 && !slices.ContainsFunc(g.watch(run, nil), followsClock) {
+		fits := roomForRepeat * lasts / (burstTrial.Hours() * g.hitsPerHour(run))
+		speedup = min(g.answeredSpeedup(burst), g.mostSpeedup(run.last()), fits)
+	}
+	if speedup >= 2 {
+		return g.onSamePods(run, speedup, burstTrial, question+"The same burst again"), left == 0
+	}
+	return g.onSamePods(run, 1, usualTrial, question+"A cache would have stopped growing by now"), -left < longestRepeat
+}
+
+// onSamePods returns a trial that continues the run, at this factor on the soak's rate.
+func (g Goal) onSamePods(run podRun, speedup float64, length time.Duration, reason string) Step {
+	step := run.last().Step
+	step.Fresh = false
+	step.Rate = g.soakRate() * speedup
+	step.For = length
+	step.Reason = reason
+	return step
+}
+
+// answeredSpeedup returns the factor on the soak's rate that the last trial of the run has sent. If the service has
+// not answered nearly all of those hits, as on a busy node, the factor is a little below what the service has answered.
+func (g Goal) answeredSpeedup(run podRun) float64 {
+	sent := run.last().Step.Rate / g.soakRate()
+	hits, took := podRun{run.last()}.load()
+	if answered := hits / took.Hours() / g.hitsPerHour(run); answered < 0.95*sent {
+		return max(0.9*answered, 1)
+	}
+	return sent
+}
+
+// hitsUntilFull returns after how many hits something would run out in a new Pod, by the growth in this run.
+func (g leakJudge) hitsUntilFull(run podRun, all []watched) float64 {
+	lasts := math.Inf(1)
+	if burst := g.burst(run); len(burst) > 0 && len(burst) < len(run) {
+		all = g.watch(burst, nil) // a cache may have stopped growing since, but a burst would fill it again
+	}
+	for _, w := range all {
+		if w.ranOut {
+			lasts = min(lasts, w.hits)
+		} else if w.After > w.growth.noise && (w.Steady || w.Kind.IsMemory()) {
+			lasts = min(lasts, w.room/w.After)
+		}
+	}
+	return lasts
+}
+
+// spareHits returns how many hits a burst may add to those of the usual rate, so that a cache which keeps all of them
+// until the repeat does not run out.
+func (g leakJudge) spareHits(run podRun, lasts float64) float64 {
+	return roomForBurst*lasts - g.repeatsAfter().Hours()*g.hitsPerHour(run)
+}
+
+// speedupWithin returns the factor on the rate at which the first trial of a burst sends no more than the spare hits.
+func (g leakJudge) speedupWithin(run podRun, lasts float64) float64 {
+	return min(1+g.spareHits(run, lasts)/(burstTrial.Hours()*g.hitsPerHour(run)), g.mostSpeedup(run.last()))
+}
+
+// hasUnreadHeap reports whether a soak has left a heap uncollected whose garbage may hide a leak.
+func (g Goal) hasUnreadHeap(soak Trial) bool {
+	return g.FillsHeaps && slices.ContainsFunc(soak.Step.Settings, func(c ContainerSettings) bool {
+		hides := soak.Observation.heapOf(c.Container).hidesLeaks() || soak.languageOf(c.Container) == Go
+		return hides && !slices.Contains(soak.Step.CollectedHeaps, c.Container)
+	})
+}
+
+// languageOf returns the language of the container's largest process, or "" if that is not known.
+func (t Trial) languageOf(container string) string {
+	return podRun{t}.seriesOf(container, MemoryLeak).language
+}
 
 // isFaster reports whether the step belongs to a leak test, and sends more than the soak does.
 func (g Goal) isFaster(step Step) bool { return step.Purpose == LiveData && step.Rate > g.soakRate() }
@@ -121,18 +236,13 @@ func (g leakJudge) mostSpeedup(t Trial) float64 {
 }
 
 // speedupAfter returns the factor on the rate that the soak allows: the containers get about one core or their CPU
-// limit, and what has grown steadily does not run out too soon.
-func (g leakJudge) speedupAfter(soak podRun, all []watched) float64 {
+// limit, and what has grown does not run out too soon.
+func (g leakJudge) speedupAfter(soak podRun, lasts float64) float64 {
 	const cheaperAtHighRates = 1.25
-	speedup := g.mostSpeedup(soak[0])
+	speedup := g.speedupWithin(soak, lasts)
 	for _, c := range soak[0].Observation.Containers {
 		if c.CPU != nil && *c.CPU > 0 {
 			speedup = min(speedup, cheaperAtHighRates*cmp.Or(float64(c.CPULimit)/1000, 1) / *c.CPU)
-		}
-	}
-	for _, w := range all {
-		if w.Steady {
-			speedup = min(speedup, w.room/w.After/lifeInLeakTest.Hours()/g.hitsPerHour(soak))
 		}
 	}
 	return speedup
@@ -143,15 +253,16 @@ func (g leakJudge) speedupAfter(soak podRun, all []watched) float64 {
 func (g Goal) leakTrialAt(speedup float64, t Trial) Step {
 	step := Step{Purpose: LiveData, Settings: t.Step.Settings, Scenario: g.Tuning.Confirm, ToTheEnd: true}
 	step.Rate = g.soakRate()
-	step.For = leakTrial
+	step.For = usualTrial
 	step.Reason = "does it leak? Its heap, memory, descriptors, threads and connections are watched"
-	if speedup >= 1.5 {
+	if speedup >= 2 {
 		step.Rate *= float64(int(2*speedup)) / 2
-		step.For = firstLeakTrial
+		step.For = burstTrial
 	}
 	for _, c := range t.Step.Settings {
 		heap := t.Observation.heapOf(c.Container)
-		if g.FillsHeaps && (heap.hidesLeaks() || (podRun{t}).seriesOf(c.Container, MemoryLeak).language == Go) {
+		collectsEarly := slices.Contains([]string{Go, DotNet, Ruby}, t.languageOf(c.Container))
+		if g.FillsHeaps && (heap.hidesLeaks() || collectsEarly) {
 			step.CollectedHeaps = append(step.CollectedHeaps, c.Container)
 			step.Fresh = true
 		}
@@ -165,7 +276,7 @@ func (g Goal) leakTrialAt(speedup float64, t Trial) Step {
 // trialForPlace returns one more trial if a leak of memory is certain, and that trial may show its place. The judge
 // takes nothing else from it that could undo the leak.
 func (g Goal) trialForPlace(runs []podRun, trials, before []Trial) (Step, bool) {
-	leak, found := g.JudgeLeaks(trials, before, true).Leak()
+	leak, found := g.JudgeLeaks(trials, before).Leak()
 	run := runs[len(runs)-1]
 	last := trials[len(trials)-1]
 	step := g.leakTrialAt(1, run[0])
@@ -193,8 +304,8 @@ func (g Goal) ForVersionBefore(step Step, own []Trial) (_ Step, needed bool) {
 	run := runs[len(runs)-1]
 	judge := g.judgeOf(runs)
 	step.Rate = min(step.Rate, g.soakRate()*judge.mostSpeedup(run.last()))
-	_, isOpen := lists.Find(judge.watch(run, nil, false), func(w watched) bool {
-		return w.Trend != Flat || (!w.known && w.Kind.IsMemory())
+	_, isOpen := lists.Find(judge.watch(run, nil), func(w watched) bool {
+		return w.Trend != Flat || w.isSuspect || w.followsTime || (!w.known && w.Kind.IsMemory())
 	})
 	return step, isOpen || !run.isLeakTest() || step.DumpsGoroutines
 }
@@ -218,7 +329,21 @@ func (j *judging) leakTestVerdict() Verdict {
 		v, _ := j.doubted()
 		return Verdict{Judgement: Inconclusive, Why: cmp.Or(v.Why, "no load was run")}
 	}
-	hits, took := podRun{{Step: j.step, Observation: j.o}}.each(j.step.Settings[0].Container,
-		func(float64, ContainerSecond) {})
-	return Verdict{Judgement: Pass, Why: fmt.Sprintf("it answered %.0f requests in %s", hits, units.Time(took))}
+	hits, took := podRun{{Step: j.step, Observation: j.o}}.load()
+	v := Verdict{Judgement: Pass, Why: fmt.Sprintf("it answered %.0f requests in %s", hits, units.Time(took))}
+	if failed := j.o.Load.unanswered(); failed > 0 {
+		v.Why += fmt.Sprintf(", and %d failed", failed)
+	}
+	if hits == 0 {
+		v.Judgement = Inconclusive
+	}
+	return v
+}
+
+// unanswered returns how many hits were sent and have failed. The load may be nil.
+func (l *Load) unanswered() int64 {
+	if l == nil {
+		return 0
+	}
+	return max(l.Hits-l.Outcomes["ok"]-l.Outcomes["dropped"]-l.Outcomes["late"]-l.Outcomes["unfinished"], 0)
 }

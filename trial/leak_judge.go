@@ -13,11 +13,9 @@ import (
 // This file is the one judge of leaks, for every check and for tune. docs/internals/leaks.md gives its reasons.
 
 const (
-	// leakAfter is the time for which a soak that is not followed up has to grow before that is called a leak.
-	leakAfter = 4 * time.Minute
-	// leastWatch is the same for a leak test. It outlasts a cache whose entries live for two minutes.
+	// leastWatch is the time for which descriptors, threads or connections have to grow before that is called a leak.
 	leastWatch = 150 * time.Second
-	// leastLife is the same if a container has run out of something at the rate of the soak.
+	// leastLife is the time for which anything has to grow until it runs out at the rate of the soak, to be called so.
 	leastLife = 100 * time.Second
 	mebibyte  = float64(scenarios.MiB)
 	// forecastHorizon is the time within which a leak has to use up its room.
@@ -30,27 +28,28 @@ const (
 )
 
 // leakRules has what differs between the kinds. A rise by less than leastRise is noise, and less than leastPerHour is
-// no leak. room stands for the room below a limit that is not known.
-var leakRules = map[LeakKind]struct{ leastRise, leastPerHour, room float64 }{
-	HeapLeak:       {0.5 * mebibyte, 0, 480 * mebibyte},
-	NativeLeak:     {6 * mebibyte, 50 * mebibyte, 480 * mebibyte},
-	MemoryLeak:     {0.75 * mebibyte, 10 * mebibyte, 480 * mebibyte},
-	DescriptorLeak: {16, 0, 1024},
-	ThreadLeak:     {16, 0, 4096}, // the limit of OpenShift
-	ConnectionLeak: {8, 0, 100},   // the default of PostgreSQL
+// no leak. room stands for the room below a limit that is not known. wasted is the share of its first growth that a
+// cache may add again, because freed memory is not all used again at once.
+var leakRules = map[LeakKind]struct{ leastRise, leastPerHour, room, wasted float64 }{
+	HeapLeak:       {0.5 * mebibyte, 0, 480 * mebibyte, 0.1},
+	NativeLeak:     {6 * mebibyte, 50 * mebibyte, 480 * mebibyte, 0.5},
+	MemoryLeak:     {0.75 * mebibyte, 10 * mebibyte, 480 * mebibyte, 0.5},
+	DescriptorLeak: {16, 0, 1024, 0},
+	ThreadLeak:     {16, 0, 4096, 0}, // the limit of OpenShift
+	ConnectionLeak: {8, 0, 100, 0},   // the default of PostgreSQL
 }
 
 // watched is a Leak with what the judge needs besides.
 type watched struct {
 	Leak
 	series
-	slope slope
+	growth growth
 	// known is false if there were too few readings.
 	known bool
-	// room is how much a new Pod can take, and least is the growth with each hit that would take it within a day.
-	room, least float64
-	// hasGarbage is true if the amount is the memory of a container whose heap hides leaks and was not collected.
-	hasGarbage bool
+	// room is how much a new Pod can take.
+	room float64
+	// isSuspect is true if the growth deserves more hits, although noise may still explain it.
+	isSuspect bool
 	// followsTime is true if the growth is too slow for each hit, but would be a leak if it followed the clock.
 	followsTime bool
 }
@@ -58,37 +57,69 @@ type watched struct {
 // leakJudge is a goal, with what its soak has shown about caches.
 type leakJudge struct {
 	Goal
-	// settledAfter is how long the soak of a search has needed for its memory to settle. A leak has to outlast that
-	// time, because a cache has filled in it. It is 0 if a leak test would have waited that long anyway.
+	// settledAfter is how long the soak of a search has needed for its memory to settle, so a cache has filled in that
+	// time. It is 0 for a soak that has settled soon.
 	settledAfter time.Duration
 }
 
 // judgeOf returns the judge for the runs, which begin with a soak.
 func (g Goal) judgeOf(runs []podRun) leakJudge {
+	const soon = 4 * time.Minute
 	soak := runs[0][0]
-	if took := soak.Observation.Window; soak.Step.sizes() && soak.Observation.Settled && took > leakAfter {
+	if took := soak.Observation.Window; soak.Step.sizes() && soak.Observation.Settled && took > soon {
 		return leakJudge{Goal: g, settledAfter: took}
 	}
 	return leakJudge{Goal: g}
 }
 
-// JudgeLeaks returns what the trials show about leaks, beside the trials of the version before, which may be empty. If
-// isOver is true, no further trial will follow a suspicion up. A leak that one run has shown stays, and a suspicion
-// gives way only to a run that is at least as long. The result is nil without a soak.
-func (g Goal) JudgeLeaks(trials, before []Trial, isOver bool) *LeakTest {
+// JudgeLeaks returns what the trials show about leaks, beside the trials of the version before, which may be empty. The
+// result is nil without a soak.
+func (g Goal) JudgeLeaks(trials, before []Trial) *LeakTest {
 	runs := podRunsOf(trials)
 	if len(runs) == 0 {
 		return nil
 	}
-	judge := g.judgeOf(runs)
 	test := &LeakTest{Growth: []Leak{}}
-	var all []watched
-	for i, run := range runs {
-		for _, w := range judge.watch(run, before, isOver && i == len(runs)-1) {
-			if w.hits >= float64(test.Hits) {
-				test.Hits = int64(w.hits)
-				test.Speedup = w.hits / w.took.Hours() / g.hitsPerHour(run)
+	test.countHits(g, runs)
+	for _, w := range inOrderOfUrgency(g.judgeOf(runs).watchAll(runs, before)) {
+		if w.Trend == Grows {
+			w.Places = w.placesIn(trials, before)
+			w = w.withLimitOfDatabase(runs[0])
+		}
+		if w.UnreadHeap != "" { // nobody knows on which side of the heap the memory grows
+			w.Kind = MemoryLeak
+		}
+		switch {
+		case w.known:
+			test.Growth = append(test.Growth, w.Leak)
+		case w.Kind == DescriptorLeak && w.source != "":
+			test.UnreadProcesses = append(test.UnreadProcesses, w.Container)
+		case w.Kind == MemoryLeak, w.Kind == NativeLeak:
+			test.Untested = "there are too few readings of the memory of " + w.Container
+		}
+	}
+	return test
+}
+
+// countHits adds the hits of the longest run, and those that have failed in any trial of the leak test.
+func (t *LeakTest) countHits(g Goal, runs []podRun) {
+	for _, run := range runs {
+		if hits, took := run.load(); hits >= float64(t.Hits) && hits > 0 {
+			t.Hits = int64(hits)
+			t.Speedup = hits / took.Hours() / g.hitsPerHour(run)
+		}
+		for _, trial := range run {
+			if run.isLeakTest() {
+				t.Failed += trial.Observation.Load.unanswered()
 			}
+		}
+	}
+}
+
+// watchAll returns one entry for everything that can run out, from the run that says most about it.
+func (g leakJudge) watchAll(runs []podRun, before []Trial) (all []watched) {
+	for _, run := range runs {
+		for _, w := range g.watch(run, before) {
 			at := slices.IndexFunc(all, func(o watched) bool { return o.Container == w.Container && o.Kind == w.Kind })
 			if at < 0 {
 				all = append(all, w)
@@ -104,40 +135,24 @@ func (g Goal) JudgeLeaks(trials, before []Trial, isOver bool) *LeakTest {
 			}
 		}
 	}
-	for _, w := range inOrderOfUrgency(all) {
-		switch {
-		case w.Trend == Grows:
-			w.Places = w.placesIn(trials, before)
-			w = w.withLimitOfDatabase(runs[0])
-			if w.hasGarbage { // nobody knows on which side of the heap it leaks
-				w.Kind = MemoryLeak
-			}
-		case !w.known && w.Kind == DescriptorLeak && w.source != "":
-			test.Untested = "the processes of " + w.Container + " could not be read"
-		case !w.known && w.Kind == HeapLeak:
-			test.Untested = "the heap of " + w.Container + " could not be read"
-		case !w.known && w.Kind.IsMemory():
-			test.Untested = "there are too few readings of the memory of " + w.Container
-		}
-		if w.known {
-			test.Growth = append(test.Growth, w.Leak)
-		}
-	}
-	return test
+	return all
 }
 
 // isFastEnough reports whether the growth is steady, and would be a leak if it lasted.
 func (w watched) isFastEnough() bool { return w.Steady && w.PerHour >= w.Smallest }
 
-// givesWayTo reports whether the later run has more to say about the same thing than w.
+// givesWayTo reports whether the later run has more to say about the same thing than w. A leak stays, and growth that
+// is not explained gives way only to a run with as many hits, or to the whole experiment.
 func (w watched) givesWayTo(later watched) bool {
 	switch {
 	case w.Trend == Grows, !later.known:
 		return false
-	case !w.known, later.Trend == Grows, w.ranOut, w.followsTime: // a higher rate leaves these two open
+	case !w.known, w.UnreadHeap != "" && later.UnreadHeap == "": // garbage may explain all that w has shown
+		return true
+	case later.Trend == Grows, later.growth.isRepeated, later.hits >= w.hits, w.followsTime:
 		return true
 	}
-	return later.hits >= w.hits || (w.Trend != Unclear && later.Trend == Unclear)
+	return w.Trend != Unclear && later.Trend == Unclear
 }
 
 // hitsPerHour returns the hits that one replica gets in an hour at the rate of the soak.
@@ -152,7 +167,7 @@ func (g Goal) hitsPerHour(run podRun) float64 {
 func (g Goal) soakRate() float64 { return g.Scenario(g.Tuning.Confirm).PeakRate() }
 
 // watch returns how everything that can run out has grown in the run.
-func (g leakJudge) watch(run podRun, before []Trial, isOver bool) (all []watched) {
+func (g leakJudge) watch(run podRun, before []Trial) (all []watched) {
 	var earlier podRun
 	for _, r := range podRunsOf(before) {
 		if r.isLeakTest() == run.isLeakTest() || (run.isLeakTest() && len(earlier) == 0) {
@@ -173,7 +188,7 @@ func (g leakJudge) watch(run podRun, before []Trial, isOver bool) (all []watched
 	ranOut := slices.ContainsFunc(all, func(w watched) bool { return w.ranOut })
 	for i := range all {
 		all[i].ranOut = ranOut
-		if all[i].isFastEnough() && g.hasSeenEnough(run, all[i], isOver) {
+		if all[i].isFastEnough() && g.hasSeenEnough(run, all[i]) {
 			all[i].Trend = Grows
 		}
 	}
@@ -181,28 +196,26 @@ func (g leakJudge) watch(run podRun, before []Trial, isOver bool) (all []watched
 }
 
 // hasSeenEnough reports whether steady growth has lasted for so long that no cache explains it.
-func (g leakJudge) hasSeenEnough(run podRun, w watched, isOver bool) bool {
+func (g leakJudge) hasSeenEnough(run podRun, w watched) bool {
 	ranOut := w.ranOut || (w.Kind == ConnectionLeak && w.PerHit*w.hits > w.room/2)
 	switch {
 	case ranOut && !g.isFaster(run[0].Step):
 		return w.took >= leastLife
-	case run.isLeakTest():
-		return (w.took >= leastWatch+g.settledAfter && (ranOut || isOver)) || g.hasLasted(run, w.series)
+	case !run.isLeakTest(): // the later half of such a soak has outlasted a cache
+		return !g.MayGoOn(g.Tuning.Confirm) && w.took >= 2*cacheLife
+	case !w.Kind.IsMemory():
+		return w.took >= leastWatch && (ranOut || !g.needsMoreHits(run))
 	}
-	return isOver && w.took >= leakAfter
-}
-
-// hasLasted reports whether a run of the leak test has had all the traffic or all the time that it may get.
-func (g leakJudge) hasLasted(run podRun, s series) bool {
-	return s.took+leakTrial > longestRun+g.settledAfter || (s.took >= leastWatch && s.hits >= g.hitsPerHour(run))
+	// At the usual rate, a cache that frees its entries late may go on growing for a while, though more slowly.
+	mayStillStop := w.growth.isReused && !g.isFaster(run[0].Step) && w.took < g.repeatsAfter()+longestRepeat
+	return w.growth.isRepeated && !mayStillStop
 }
 
 // watchOne returns how one thing has grown in the run, beyond its growth in the run of the version before, which may
 // be empty. The Trend is not yet Grows.
-func (g Goal) watchOne(run, before podRun, container string, kind LeakKind) watched {
-	rules := leakRules[kind]
+func (g leakJudge) watchOne(run, before podRun, container string, kind LeakKind) watched {
 	w := watched{series: run.seriesOf(container, kind), Leak: Leak{Container: container, Kind: kind, Trend: Flat}}
-	if w.slope, w.known = w.slopeAtEnd(rules.leastRise); !w.known {
+	if w.growth, w.known = g.growthOf(run, w.course, kind); !w.known {
 		return w
 	}
 	hitsPerHour := g.hitsPerHour(run)
@@ -210,50 +223,62 @@ func (g Goal) watchOne(run, before podRun, container string, kind LeakKind) watc
 	w.Language = w.language
 	w.Level = w.values[len(w.values)-1]
 	w.Limit = w.limit
-	w.After = w.slope.perHit
-	w.room = rules.room
+	w.After = w.growth.slope
+	w.room = leakRules[kind].room
 	hasRealLimit := w.limit > 0 && (run[0].Step.Change == nil || !kind.IsMemory()) // a search may try generous memory
 	if hasRealLimit {
-		w.room = max(w.limit-w.Level+max(w.After, 0)*w.at[len(w.at)-1], rules.leastRise)
+		w.room = max(w.limit-w.Level+max(w.After, 0)*w.at[len(w.at)-1], leakRules[kind].leastRise)
 	}
-	if w.hasGarbage = kind == NativeLeak && len(run.seriesOf(container, HeapLeak).at) == 0; w.hasGarbage {
-		rules.leastPerHour = leastBesideGarbage
+	if hasRealLimit && w.After > 0 {
+		w.RunsOut = cmp.Or(map[LeakKind]LeakKind{NativeLeak: MemoryLeak}[kind], kind)
+		w.TimeToLimit = time.Duration(min(w.room/w.After/hitsPerHour, 1e6) * float64(time.Hour))
 	}
-	w.least = max(w.room/forecastHorizon.Hours(), rules.leastPerHour) / hitsPerHour
-	if kind.IsMemory() {
-		w.least = max(w.least, float64(g.Tuning.Check.AcceptedGrowth)/hitsPerHour)
+	if heap := run.seriesOf(container, HeapLeak); kind == NativeLeak && len(heap.at) <= leastReadings {
+		w.UnreadHeap = cmp.Or(run.last().Observation.UnreadHeapOf(container), RuntimeSilent)
 	}
+	least := g.leastLeak(w) / hitsPerHour
 	w.PerHit = w.After
-	noise := w.slope.noise
+	noise := w.growth.noise
 	if len(before) > 0 {
-		earlier := before.seriesOf(container, kind).between(0, 1.1*w.hits)
-		if was, known := earlier.slopeAtEnd(rules.leastRise); known {
-			w.Before = &was.perHit
-			if isSuspect(was.perHit, was.noise, w.least) {
-				w.PerHit -= was.perHit
-				noise = math.Hypot(noise, was.noise) + was.perHit/10 // two Pods of one version differ too
+		if was, known := g.growthOf(before, before.seriesOf(container, kind).between(0, 1.1*w.hits), kind); known {
+			w.Before = &was.slope
+			if isSuspect(was.slope, was.noise, least) {
+				w.PerHit -= was.slope
+				noise = math.Hypot(noise, was.noise) + was.slope/10 // two Pods of one version differ too
 			}
 		}
 	}
 	w.PerHour = w.PerHit * hitsPerHour
-	w.Smallest = max(w.least, noise) * hitsPerHour
-	w.Steady = w.slope.steady
+	w.Smallest = max(least, noise) * hitsPerHour
+	w.Steady = w.growth.steady
+	w.Reused = w.growth.isReused && w.PerHour < w.Smallest
+	w.isSuspect = isSuspect(w.PerHit, noise, least) || (kind.IsMemory() && w.hasJumped(leakRules[kind].leastRise))
 	beyond := w.After - max(*cmp.Or(w.Before, new(0.0)), 0)
-	w.followsTime = (kind == HeapLeak || kind == MemoryLeak) && !isSuspect(w.PerHit, noise, w.least) &&
-		beyond > noise/2 && beyond*w.hits/w.took.Hours() >= max(LeastLeak, w.least*hitsPerHour)
-	if isSuspect(w.PerHit, noise, w.least) || w.followsTime {
+	isHiddenByRate := w.PerHour < w.Smallest && len(g.burst(run)) == len(run)
+	w.followsTime = (kind == HeapLeak || kind == MemoryLeak) && isHiddenByRate &&
+		beyond > noise/2 && beyond*w.hits/w.took.Hours() >= max(LeastLeak, least*hitsPerHour)
+	if w.PerHour >= w.Smallest {
 		w.Trend = Unclear
-	} else if w.Steady && w.PerHit < w.After && w.After > 2*max(w.least, w.slope.noise) {
+	} else if w.Steady && w.PerHit < w.After && w.After > 2*max(least, w.growth.noise) {
 		w.Trend = Slow
 	}
-	if hasRealLimit && w.After > 0 {
-		w.RunsOut = kind
-		w.TimeToLimit = time.Duration(min(w.room/w.After/hitsPerHour, 1e6) * float64(time.Hour))
-	}
-	if w.RunsOut == NativeLeak {
-		w.RunsOut = MemoryLeak
+	if w.UnreadHeap != "" && slices.Contains(run[0].Step.FullHeaps, container) && w.Trend == Flat {
+		// Memory shows nothing of a heap that is full from the start, until that heap runs out.
+		w.Smallest = max(w.Smallest, run.seriesOf(container, HeapLeak).limit*hitsPerHour/w.hits)
 	}
 	return w
+}
+
+// leastLeak returns the slowest growth in an hour that counts as a leak: it takes the room within a day.
+func (g Goal) leastLeak(w watched) float64 {
+	least := max(w.room/forecastHorizon.Hours(), leakRules[w.Kind].leastPerHour)
+	if w.UnreadHeap != "" {
+		least = max(least, leastBesideGarbage)
+	}
+	if w.Kind.IsMemory() {
+		least = max(least, float64(g.Tuning.Check.AcceptedGrowth))
+	}
+	return least
 }
 
 // isSuspect reports whether growth deserves a follow-up. Its bounds are below those of a leak, which noise may hide.
@@ -294,24 +319,4 @@ func inOrderOfUrgency(all []watched) []watched {
 	}
 	slices.SortStableFunc(sorted, func(a, b watched) int { return cmp.Compare(urgency(a), urgency(b)) })
 	return sorted
-}
-
-// growthInSoak returns the steady growth of a running soak that is fast enough for a leak.
-func (g Goal) growthInSoak(step Step, o Observation) []watched {
-	all := inOrderOfUrgency(leakJudge{Goal: g}.watch(podRun{{Step: step, Observation: o}}, nil, true))
-	return slices.DeleteFunc(all, func(w watched) bool { return !w.isFastEnough() })
-}
-
-// LeakInSearch returns the leak that a soak which sizes memory has shown, because no limit is to be found for a leak.
-// A search exists to find where a cache stops growing, so a soak that has not ended by itself gets longSoak for that,
-// or half of the rest of the budget if that is more. Descriptors, threads and connections need no such time.
-func (g Goal) LeakInSearch(step Step, o Observation) (_ Unsettled, found bool) {
-	if !step.sizes() || o.Window < leastLife {
-		return Unsettled{}, false
-	}
-	hasLasted := o.Window >= max(longSoak, (g.Tuning.MaxTime-longSoak)/2) || o.Settled
-	w, found := lists.Find(g.growthInSoak(step, o), func(w watched) bool {
-		return w.Trend == Grows && (!w.Kind.IsMemory() || (hasLasted && w.PerHour >= LeastLeak))
-	})
-	return w.AsUnsettled(), found
 }

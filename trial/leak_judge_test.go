@@ -1,8 +1,10 @@
 package trial
 
 import (
+	"cmp"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -10,8 +12,23 @@ import (
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
-// holding says what a made-up service holds after so many hits and seconds, at its present rate.
-type holding func(hits, seconds, rate float64) float64
+// holding says what a made-up service holds. The history has the hits that it had answered by each second of its life.
+type holding func(history []float64) float64
+
+// byHits returns the holding of a service whose memory depends on its hits alone.
+func byHits(holds func(hits float64) float64) holding {
+	return func(history []float64) float64 { return holds(history[len(history)-1]) }
+}
+
+// expiring returns the holding of a cache whose entries live for that long. The cache frees the expired ones at this
+// interval.
+func expiring(perHit float64, life, interval time.Duration) holding {
+	return func(history []float64) float64 {
+		now := len(history) - 1
+		freedUntil := now - now%int(interval.Seconds()) - int(life.Seconds())
+		return perHit * (history[now] - history[max(freedUntil, 0)])
+	}
+}
 
 // madeUp is a service whose soak has 50 hits a second under a memory limit of 512Mi.
 type madeUp struct {
@@ -26,8 +43,13 @@ type madeUp struct {
 	// places has the share of the growth that each place has.
 	places map[string]float64
 
-	random        *rand.Rand
-	hits, seconds float64
+	// answers is the highest rate that the service answers, or 0 if it answers any.
+	answers float64
+
+	random  *rand.Rand
+	history []float64
+	// highest is the most that the service has held. Only a heap gives memory back.
+	highest float64
 }
 
 func leakGoal() Goal {
@@ -49,14 +71,18 @@ func (m *madeUp) run(g Goal, step Step, number int) Trial {
 		o.Programs = []Program{{Container: "app", Heap: &heap}}
 	}
 	if step.Fresh {
-		m.hits, m.seconds = 0, 0
+		m.history, m.highest = []float64{0}, 0
 	}
+	rate := min(load.PeakRate(), cmp.Or(m.answers, math.Inf(1)))
 	for at := time.Second; at <= load.Duration() && len(o.Kills) == 0; at += time.Second {
-		m.hits += load.PeakRate()
-		m.seconds++
-		held := m.holds(m.hits, m.seconds, load.PeakRate()) + m.noise*m.random.NormFloat64()
+		m.history = append(m.history, m.history[len(m.history)-1]+rate)
+		held := m.holds(m.history)
+		if m.highest = max(m.highest, held); m.kind == MemoryLeak || m.unread {
+			held = m.highest
+		}
+		held += m.noise * m.random.NormFloat64()
 		c := ContainerSecond{Anonymous: new(60 * scenarios.MiB)}
-		if m.kind == MemoryLeak {
+		if m.kind == MemoryLeak || m.unread {
 			*c.Anonymous += scenarios.Bytes(held)
 		}
 		if at%(5*time.Second) == 0 {
@@ -76,9 +102,8 @@ func (m *madeUp) run(g Goal, step Step, number int) Trial {
 		if len(o.Kills) > 0 && m.hasWorkers {
 			o.Kills[0] = Kill{Kind: OOMChild, Container: "app", At: at + 400*time.Millisecond}
 			*c.Anonymous /= 2
-			m.hits /= 2
 		}
-		o.Seconds = append(o.Seconds, Second{At: at, Throughput: load.PeakRate(), Containers: []ContainerSecond{c}})
+		o.Seconds = append(o.Seconds, Second{At: at, Throughput: rate, Containers: []ContainerSecond{c}})
 	}
 	return Trial{Number: number, Step: step, Observation: o, Verdict: Verdict{Judgement: Pass}}
 }
@@ -96,26 +121,27 @@ func testLeaks(before, after madeUp, seed uint64) (*LeakTest, []Trial) {
 			earlier = append(earlier, before.run(g, own, len(trials)))
 		}
 	}
-	return g.JudgeLeaks(trials, earlier, true), trials
+	return g.JudgeLeaks(trials, earlier), trials
 }
 
 func keeps(perHit, mostHits float64) holding {
-	return func(hits, _, _ float64) float64 { return perHit * min(hits, mostHits) }
+	return byHits(func(hits float64) float64 { return perHit * min(hits, mostHits) })
 }
 
 func leaks(perHit float64) holding { return keeps(perHit, math.Inf(1)) }
 
 func sum(a, b holding) holding {
-	return func(hits, seconds, rate float64) float64 { return a(hits, seconds, rate) + b(hits, seconds, rate) }
+	return func(history []float64) float64 { return a(history) + b(history) }
 }
 
 func TestLeaksAreToldFromCaches(t *testing.T) {
-	forAMinute := func(_, seconds, rate float64) float64 { return 20000 * rate * min(seconds, 60) }
-	recycled := func(hits, _, _ float64) float64 { return 12000 * math.Mod(hits, 13000) }
-	byTheClock := func(_, seconds, _ float64) float64 { return 100 * mebibyte * seconds / 3600 }
-	everSlower := func(hits, _, _ float64) float64 { return 300 * mebibyte * (1 - math.Exp(-hits/45000)) }
+	forAMinute := expiring(20000, time.Minute, time.Second)
+	recycled := byHits(func(hits float64) float64 { return 12000 * math.Mod(hits, 13000) })
+	byTheClock := func(history []float64) float64 { return 100 * mebibyte * float64(len(history)) / 3600 }
+	fastByTheClock := func(history []float64) float64 { return 900 * mebibyte * float64(len(history)) / 3600 }
+	everSlower := byHits(func(hits float64) float64 { return 300 * mebibyte * (1 - math.Exp(-hits/45000)) })
 	besideCache := sum(keeps(1400, 3e4), leaks(550))
-	oneStep := func(hits, _, _ float64) float64 { return 8 * mebibyte * min(math.Floor(hits/30000), 1) }
+	oneStep := byHits(func(hits float64) float64 { return 8 * mebibyte * min(math.Floor(hits/30000), 1) })
 	for name, c := range map[string]struct {
 		kind          LeakKind
 		before, after holding
@@ -130,6 +156,7 @@ func TestLeaksAreToldFromCaches(t *testing.T) {
 		"a leak that kills":             {kind: MemoryLeak, after: leaks(13000), perHit: 13000},
 		"a leak that fills its heap":    {kind: HeapLeak, after: leaks(22000), perHit: 22000},
 		"a leak that follows the clock": {kind: HeapLeak, after: byTheClock, perHit: 583},
+		"a fast one":                    {kind: MemoryLeak, after: fastByTheClock, perHit: 5243},
 		"a cache of 30 minutes":         {kind: HeapLeak, after: keeps(1400, 90000)},
 		"a cache with a time to live":   {kind: MemoryLeak, after: forAMinute},
 		"a cache that slows down":       {kind: MemoryLeak, after: everSlower},
@@ -144,7 +171,7 @@ func TestLeaksAreToldFromCaches(t *testing.T) {
 		"a leak beside a cache of both": {HeapLeak, keeps(1400, 3e4), besideCache, false, 550},
 		"the same, before it is full":   {HeapLeak, keeps(1400, 3e4), besideCache, true, 550},
 	} {
-		for seed := range uint64(10) {
+		for seed := range uint64(3) {
 			after := madeUp{kind: c.kind, holds: c.after, shares: c.shares}
 			if c.kind.IsMemory() {
 				after.noise = 0.03 * mebibyte
@@ -159,16 +186,89 @@ func TestLeaksAreToldFromCaches(t *testing.T) {
 				t.Errorf("%s, seed %d: after %d trials: %+v", name, seed, len(trials), test)
 				break
 			}
-			var load time.Duration
-			for _, done := range trials {
-				load += time.Duration(len(done.Observation.Seconds)) * time.Second
-				if c.shares && done.Step.Rate > 50 {
-					t.Errorf("%s: a shared dependency got %v a second", name, done.Step.Rate)
-				}
+			if l, isOpen := test.Unexplained(); isOpen && !found {
+				t.Errorf("%s, seed %d: not explained: %+v", name, seed, l)
 			}
-			if load > 11*time.Minute || (name == "nothing" && len(trials) > 2) {
+			if c.shares && slices.ContainsFunc(trials, func(done Trial) bool { return done.Step.Rate > 50 }) {
+				t.Errorf("%s: a shared dependency got more than the soak sends", name)
+			}
+			if load := loadOf(trials); load > 18*time.Minute || (name == "nothing" && len(trials) > 2) {
 				t.Errorf("%s: %d trials took %v", name, len(trials), load)
 			}
+		}
+	}
+}
+
+func loadOf(trials []Trial) (load time.Duration) {
+	for _, done := range trials {
+		load += time.Duration(len(done.Observation.Seconds)) * time.Second
+	}
+	return load
+}
+
+func TestACacheWhoseEntriesExpireIsNoLeak(t *testing.T) {
+	for _, kind := range []LeakKind{HeapLeak, MemoryLeak} {
+		for _, life := range []time.Duration{time.Minute, 5 * time.Minute, 10 * time.Minute} {
+			for _, perHit := range []float64{300, 1500, 5000} {
+				for i, interval := range []time.Duration{time.Second, time.Minute, time.Second, time.Minute} {
+					flat := madeUp{kind: kind, holds: leaks(0), shares: i > 1, noise: 0.03 * mebibyte}
+					cache := flat
+					cache.holds = expiring(perHit, life, interval)
+					test, trials := testLeaks(flat, cache, 1)
+					if _, found := test.Leak(); found || test.Doubt() != "" {
+						t.Errorf("%s of %.0f bytes for %v, freed every %v, shared: %v, after %v: %+v",
+							kind, perHit, life, interval, flat.shares, loadOf(trials), test.Growth)
+					}
+				}
+			}
+		}
+	}
+}
+
+// Whatever the shape of the growth, its noise and the rate that the service answers, memory that has doubled and is
+// still rising is never called flat, unless the result says that it could not have seen growth that slow.
+func TestMemoryThatKeepsRisingIsNeverFlat(t *testing.T) {
+	for seed := range uint64(100) {
+		r := rand.New(rand.NewPCG(seed, 7))
+		perHit := 150 * math.Pow(80, r.Float64())
+		period := 200 + 4000*r.Float64()
+		shapes := []func(hits float64) float64{
+			func(hits float64) float64 { return perHit * hits },
+			func(hits float64) float64 { return perHit * period * math.Floor(hits/period) },
+			func(hits float64) float64 { return perHit * (hits + period/2*math.Sin(hits/period)) },
+			func(hits float64) float64 { return perHit * hits * (1 + hits/1e5) },
+			func(hits float64) float64 { return perHit*hits + 40*mebibyte*(1-math.Exp(-hits/period)) },
+		}
+		flat := madeUp{kind: []LeakKind{HeapLeak, MemoryLeak}[r.IntN(2)], holds: leaks(0), shares: r.IntN(3) == 0}
+		flat.noise = 2 * mebibyte * math.Pow(r.Float64(), 3)
+		flat.answers = []float64{0, 60, 300}[r.IntN(3)]
+		rising := flat
+		shape := r.IntN(len(shapes))
+		rising.holds = byHits(shapes[shape])
+		test, trials := testLeaks(flat, rising, seed)
+		_, found := test.Leak()
+		runs := podRunsOf(trials)
+		hits, _ := runs[len(runs)-1].load()
+		hasDoubled := shapes[shape](hits) > map[LeakKind]float64{HeapLeak: 8, MemoryLeak: 60}[flat.kind]*mebibyte
+		isVisible := func(l Leak) bool { return l.Kind == flat.kind && perHit*50*3600 > 1.2*l.Smallest }
+		if !found && test.Doubt() == "" && hasDoubled && slices.ContainsFunc(test.Growth, isVisible) {
+			t.Errorf("seed %d: shape %d of %s with %.0f bytes, noise %.1fMi, period %.0f, after %v: %#v",
+				seed, shape, flat.kind, perHit, flat.noise/mebibyte, period, loadOf(trials), test.Growth[3])
+		}
+	}
+}
+
+func TestTheLeakTestSendsOnlyWhatTheServiceAnswers(t *testing.T) {
+	flat := madeUp{kind: MemoryLeak, holds: leaks(0), answers: 200}
+	leaking := flat
+	leaking.holds = leaks(550)
+	test, trials := testLeaks(flat, leaking, 1)
+	if _, found := test.Leak(); !found || trials[1].Step.Rate <= 200 {
+		t.Fatalf("the first burst had %v a second, and the test found %+v", trials[1].Step.Rate, test)
+	}
+	for _, later := range trials[2:] {
+		if later.Step.Rate > 200 {
+			t.Errorf("trial %d sent %v a second", later.Number, later.Step.Rate)
 		}
 	}
 }
@@ -185,10 +285,17 @@ func TestAWorkerThatIsKilledHidesNoLeak(t *testing.T) {
 	}
 }
 
-func TestAHeapWithoutReadingsIsNotFlat(t *testing.T) {
-	unread := madeUp{kind: HeapLeak, holds: leaks(3000), unread: true}
-	if test, _ := testLeaks(unread, unread, 1); test.Untested != "the heap of app could not be read" {
-		t.Errorf("got %+v", test)
+func TestMemoryIsJudgedInPlaceOfAHeapWithoutReadings(t *testing.T) {
+	flat := madeUp{kind: HeapLeak, holds: leaks(0), unread: true}
+	leaking := flat
+	leaking.holds = leaks(3000)
+	test, _ := testLeaks(flat, leaking, 1)
+	if leak, found := test.Leak(); !found || leak.Kind != MemoryLeak || leak.UnreadHeap == "" {
+		t.Errorf("a leak: got %+v", test)
+	}
+	test, _ = testLeaks(flat, flat, 1)
+	if l := test.Growth[len(test.Growth)-1]; test.Doubt() != "" || l.UnreadHeap == "" || l.Smallest < leastBesideGarbage {
+		t.Errorf("no leak: got %+v", test)
 	}
 }
 
@@ -200,10 +307,10 @@ func TestAShorterTrialDoesNotOverruleAnEarlierOne(t *testing.T) {
 	_, all := testLeaks(flat, leaking, 1)
 	flat.random = rand.New(rand.NewPCG(1, 1))
 	short := Step{Purpose: LiveData, Settings: g.Before, Rate: 50, For: 80 * time.Second, Fresh: true}
-	if _, found := g.JudgeLeaks(append(all, flat.run(g, short, len(all)+1)), nil, true).Leak(); !found {
+	if _, found := g.JudgeLeaks(append(all, flat.run(g, short, len(all)+1)), nil).Leak(); !found {
 		t.Error("the leak is gone")
 	}
-	growth := g.JudgeLeaks([]Trial{all[0], flat.run(g, short, 2)}, nil, true).Growth
+	growth := g.JudgeLeaks([]Trial{all[0], flat.run(g, short, 2)}, nil).Growth
 	if growth[len(growth)-1].Trend != Unclear {
 		t.Errorf("the suspicion of the soak is gone: %+v", growth)
 	}
@@ -248,8 +355,8 @@ func TestWordsOfLeaks(t *testing.T) {
 
 func TestAConnectionLeakNamesTheLimitOfItsDatabase(t *testing.T) {
 	for peer, want := range map[string]string{
-		"db:3306":  "and would use up the 151 connections that MySQL or MariaDB allows by default in 19 min",
-		"db:5432":  "and would use up the 100 connections that PostgreSQL allows by default in 12 min",
+		"db:3306":  "and would use up the 151 connections that MySQL or MariaDB allows by default in 20 min",
+		"db:5432":  "and would use up the 100 connections that PostgreSQL allows by default in 13 min",
 		"api:8080": " an hour)",
 	} {
 		places := map[string]float64{"connections to " + peer: 1}

@@ -70,7 +70,7 @@ func (w watched) growthOfPlaces(trials []Trial) (all []LeakPlace) {
 		}
 	}
 	if n := len(trials); n > 0 && trials[n-1].Step.DumpsGoroutines {
-		hits, _ := podRun{trials[n-1]}.each(w.Container, func(float64, ContainerSecond) {})
+		hits, _ := podRun{trials[n-1]}.load()
 		for _, place := range trials[n-1].Observation.Goroutines[w.Container] {
 			place.Amount /= max(hits, 1)
 			all = append(all, place)

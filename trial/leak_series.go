@@ -9,9 +9,9 @@ import (
 	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
-// This file turns trials into amounts over the hits that a Pod has answered, and finds the slope of those amounts.
+// This file turns trials into amounts over the hits that a Pod has answered.
 
-// podRun is a soak, or consecutive trials of a leak test on the same Pods at one rate.
+// podRun is a soak, or consecutive trials of a leak test on the same Pods.
 type podRun []Trial
 
 // afterPause is the start of a trial whose readings do not count, because they may be from the pause before the load.
@@ -27,7 +27,7 @@ func podRunsOf(trials []Trial) (all []podRun) {
 		n := len(all)
 		switch isTest := t.Step.Purpose == LiveData; {
 		case t.Step.DumpsGoroutines, len(t.Observation.Seconds) == 0:
-		case isTest && n > 0 && all[n-1].isLeakTest() && !t.Observation.Fresh && all[n-1][0].Step.Rate == t.Step.Rate:
+		case isTest && n > 0 && all[n-1].isLeakTest() && !t.Observation.Fresh:
 			all[n-1] = append(all[n-1], t)
 		case isTest, (t.Step.Soak() || t.Step.looksForLeaks()) && t.Verdict.Judgement != Inconclusive:
 			all = append(all, podRun{t})
@@ -73,6 +73,14 @@ func (r podRun) each(container string, visit func(hits float64, c ContainerSecon
 		}
 	}
 	return hits, took
+}
+
+// load returns the hits that the first replica has answered until a kill, and how long they took.
+func (r podRun) load() (hits float64, took time.Duration) {
+	if len(r) == 0 || len(r[0].Observation.Containers) == 0 {
+		return 0, 0
+	}
+	return r.each(r[0].Observation.Containers[0].Container, func(float64, ContainerSecond) {})
 }
 
 // series is one amount of one container through a podRun. The course runs over hits instead of hours.
@@ -131,78 +139,6 @@ func (c ContainerSecond) amount(kind LeakKind) *float64 {
 		return nil
 	}
 	return new(c.Inventory.Counts[kind])
-}
-
-// slope is the growth of a course for each hit, at the end of that course.
-type slope struct {
-	perHit, noise float64
-	steady        bool
-}
-
-// leastReadings give a slope.
-const leastReadings = 4
-
-// slopeAtEnd returns the slope of the later half of the course, or of its last quarter if the growth has stopped. A
-// rise by less than leastRise is noise. It returns false if there are too few readings.
-func (c course) slopeAtEnd(leastRise float64) (_ slope, known bool) {
-	readings := c
-	c = c.lowestOfBlocks()
-	n := len(c.at)
-	if n <= leastReadings || c.at[n-1] == c.at[n-leastReadings] {
-		return slope{}, false
-	}
-	middle, _ := slices.BinarySearch(c.at, c.at[n-1]/2)
-	middle = max(min(middle, n-leastReadings), 1)
-	quarter := (middle + n) / 2
-	whole := c.slopeOf(middle, n, leastRise)
-	first := c.slopeOf(middle, quarter+1, leastRise)
-	last := c.slopeOf(quarter, n, leastRise)
-	if n-quarter >= leastReadings && last.perHit+last.noise < whole.perHit/2 {
-		return last, true
-	}
-	// A cache slows down as it fills, and the memory of a worker that is recycled has been as high before.
-	keepsPace := last.perHit+last.noise >= 0.7*(first.perHit-first.noise) &&
-		first.perHit+whole.noise >= whole.perHit/2 && !readings.hasJustStopped(first, leastRise)
-	whole.steady = whole.perHit > 1.5*whole.noise && keepsPace && c.values[n-1] > slices.Max(c.values[:middle])
-	return whole, true
-}
-
-// hasJustStopped reports whether the last twelfth of the course has surely grown at less than half the slope s of
-// a quarter. Within a twelfth, the same band of readings is three times as much noise.
-func (c course) hasJustStopped(s slope, leastRise float64) bool {
-	n := len(c.at)
-	from, _ := slices.BinarySearch(c.at, c.at[n-1]*11/12)
-	if n-from < leastReadings {
-		return false
-	}
-	end := course{c.at[from:], c.values[from:]}.lowestOfBlocks()
-	last := end.slopeOf(0, len(end.at), leastRise)
-	return last.perHit+max(last.noise, 3*s.noise) < (s.perHit-s.noise)/2
-}
-
-// slopeOf returns the slope of the readings from one index up to another. Its noise is the height of the band that
-// holds these readings around the line, divided by their hits.
-func (c course) slopeOf(from, to int, leastRise float64) slope {
-	at, values := c.at[from:to], c.values[from:to]
-	s := slope{perHit: theilSen(at, values)}
-	var offsets []float64
-	for i := range at {
-		offsets = append(offsets, values[i]-s.perHit*at[i])
-	}
-	s.noise = max(slices.Max(offsets)-slices.Min(offsets), leastRise) / max(at[len(at)-1]-at[0], 1)
-	return s
-}
-
-// lowestOfBlocks returns the lowest reading of each of at most 24 blocks, because garbage comes and goes.
-func (c course) lowestOfBlocks() (floor course) {
-	blocks := min(len(c.at), 24)
-	for b := range blocks {
-		from, to := b*len(c.at)/blocks, (b+1)*len(c.at)/blocks
-		lowest := from + slices.Index(c.values[from:to], slices.Min(c.values[from:to]))
-		floor.at = append(floor.at, c.at[lowest])
-		floor.values = append(floor.values, c.values[lowest])
-	}
-	return floor
 }
 
 // Readings returns the hits and the amounts that show the growth l in these trials. For the trials of the version

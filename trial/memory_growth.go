@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
@@ -13,8 +12,8 @@ import (
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
 
-// This file says whether the growth of memory at the end of a soak could change a value. The judge of leaks measures
-// that growth, and the leak test follows up what is too slow to matter here.
+// This file says whether the growth of memory at the end of a soak could change a value. The leak test follows up
+// what is too slow to matter here.
 
 // Chosen by simulation: go run ./bench/tuner -memory.
 const (
@@ -51,7 +50,7 @@ func judgeMemory(goal Goal, step Step, o Observation, i int) memoryTrend {
 	c := o.Containers[i]
 	from, to := constantPart(step.Load(goal.Scenario(step.Scenario)), step.Settle != nil)
 	m := trendOf(courseOf(Growth{Metric: metric.MemoryUse, Container: c.Container, Replica: c.Replica}, o, i).between(from, to), c)
-	if m.Steady && step.Settle == nil && m.hours() < leastWritten.Hours() {
+	if m.Steady && step.Settle == nil && m.span() < leastWritten.Hours() {
 		m.Steady = false
 	}
 	memory := Limit{c.Container, Memory}
@@ -102,14 +101,8 @@ func (m memoryTrend) staysWithin(ofRequest, ofLimit float64) bool {
 	if m.Level == 0 {
 		return false
 	}
-	if m.noise > 0 && m.hours() < leastSoak.Hours() && len(m.at) >= growthSamples {
-		// Noise can make the end of a short soak look flat, so the whole soak has to fit too.
-		if whole, _ := riseOf(m.at, m.values, slices.Min[[]float64]); whole*horizon.Hours() > ofRequest {
-			return false
-		}
-	}
 	certain := m.PerHour - m.noise/2
-	exceedsRequest := certain*m.hours() > memoryNoise && certain*steadyHorizon.Hours() > ofRequest
+	exceedsRequest := certain*m.span() > memoryNoise && certain*steadyHorizon.Hours() > ofRequest
 	return !exceedsRequest && (m.PerHour+m.noise)*horizon.Hours() <= ofLimit
 }
 
@@ -142,22 +135,19 @@ func (o Observation) heapOf(container string) Heap {
 	return Heap{}
 }
 
-// trendOf returns the growth that the judge of leaks finds at the end of a course over hours. Its Level is 0 if there
-// are too few samples.
+// trendOf returns the trend of memory over hours. Its Level is 0 if there are too few samples.
 func trendOf(c course, use ContainerUse) memoryTrend {
 	m := memoryTrend{course: c, Unsettled: Unsettled{Metric: metric.MemoryUse, Container: use.Container, Limit: use.MemoryLimit}}
 	if len(c.at) < leastSamples {
 		return m
 	}
-	perHour := time.Hour.Seconds()
-	seconds := lists.Map(c.at, func(hours float64) float64 { return (hours - c.at[0]) * perHour })
-	if s, known := (course{seconds, c.values}).slopeAtEnd(0); known {
+	if t, known := c.trend(0); known {
 		m.Level = slices.Max(c.last(0.25).values)
-		m.PerHour = s.perHit * perHour
-		if band := s.noise * seconds[len(seconds)-1] / 2; band > memoryNoise { // the judge looks at the later half
-			m.noise = s.noise * perHour
+		m.PerHour = t.slope
+		if band := t.noise * c.span() / 2; band > memoryNoise { // a trend is that of the later half
+			m.noise = t.noise
 		}
-		m.Steady = s.steady && m.PerHour*c.hours() > memoryNoise
+		m.Steady = t.steady && m.PerHour*c.span() > memoryNoise
 	}
 	return m
 }
@@ -167,19 +157,13 @@ func (m memoryTrend) growth(step Step, o Observation, i int) Growth {
 	g := Growth{Metric: metric.MemoryUse, Container: m.Container, Replica: o.Containers[i].Replica, Trend: Unclear}
 	hours := o.Window.Hours()
 	if m.Level > 0 {
-		hours = m.hours()
+		hours = m.span()
 	}
 	least := m.leastGrowth(memoryGrowth, memoryNoise)
-	var lasts bool // as with response times, a rise through the whole soak deserves a warning
 	if len(m.at) >= growthSamples {
-		overall, steady := riseOf(m.at, m.values, slices.Min[[]float64])
-		g.PerHour = &overall
-		lasts = steady && overall*hours > least
+		g.PerHour = &m.PerHour
 	}
-	if lasts && !m.Steady {
-		m.PerHour = *g.PerHour
-		m.Steady = true
-	}
+	lasts := g.PerHour != nil && m.PerHour*hours > least // as with response times, such a rise deserves a warning
 	unsettled := !m.settled && !o.Settled && m.Level > 0
 	switch {
 	case step.PlateauIn > 0:
@@ -200,21 +184,4 @@ func (m memoryTrend) growth(step Step, o Observation, i int) Growth {
 		g.TimeToLimit = &left
 	}
 	return g
-}
-
-// WhyUnder returns g.Why with its forecast moved from the memory limit of the soak to the recommended one. A soak may
-// have had a generous limit, which says nothing about when the user's Pod would be killed.
-func (g Growth) WhyUnder(soaked, recommended Settings) string {
-	memory := Limit{g.Container, Memory}
-	from := soaked.Limit(memory)
-	to := recommended.Limit(memory)
-	growth, _, isForecast := strings.Cut(g.Why, reachesLimit)
-	if !isForecast || from == to || g.TimeToLimit == nil || g.PerHour == nil {
-		return g.Why
-	}
-	if to == 0 {
-		return growth
-	}
-	sooner := time.Duration(float64(from-to) / *g.PerHour * float64(time.Hour))
-	return growth + reachesLimit + Memory.Text(to) + inMinutes(*g.TimeToLimit-sooner)
 }

@@ -87,7 +87,7 @@ func TestMergedSecondsKeepWhatIsJudgedLater(t *testing.T) {
 		t.Errorf("%v hits in %v and a peak of %v, want %v in %v and 900Mi",
 			got.hits, got.took, slices.Max(got.values), want.hits, want.took)
 	}
-	if leak, _ := got.slopeAtEnd(0); !leak.steady || math.Abs(leak.perHit-10) > 0.5 {
+	if leak, _ := got.trend(0); !leak.steady || math.Abs(leak.slope-10) > 0.5 {
 		t.Errorf("the leak is %+v, want a steady one of 10 bytes a hit", leak)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
@@ -100,11 +101,8 @@ func GoesOn(goal Goal, step Step, soFar Observation) (why string, settled bool) 
 		return goal.Application.goesOn(step, soFar)
 	}
 	all := UnsettledIn(goal, step, soFar)
-	ends := func(u Unsettled) bool {
-		_, stopsSearch := goal.LeakInSearch(step, soFar)
-		return stopsSearch || u.Outgrows(goal, step)
-	}
-	if len(all) == 0 || slices.ContainsFunc(all, ends) {
+	outgrows := func(u Unsettled) bool { return u.Outgrows(goal, step) }
+	if len(all) == 0 || slices.ContainsFunc(all, outgrows) || goal.OutlastsSoak(step, soFar) {
 		return "", len(all) == 0
 	}
 	first := all[0]
@@ -112,6 +110,25 @@ func GoesOn(goal Goal, step Step, soFar Observation) (why string, settled bool) 
 		first.Limit = 0 // a rough trend gives no forecast of when the limit is reached
 	}
 	return first.String(), false
+}
+
+// OutlastsSoak reports whether a soak that sizes memory has waited long enough for steady growth to end, so that the
+// leak test has to tell what that growth is. A search exists to find where a cache stops growing, so memory gets
+// longSoak, or half of the rest of the budget if that is more.
+func (g Goal) OutlastsSoak(step Step, o Observation) bool {
+	if !step.sizes() || o.Settled || o.Window < leastWatch {
+		return false
+	}
+	hasLasted := o.Window >= max(longSoak, (g.Tuning.MaxTime-longSoak)/2)
+	return slices.ContainsFunc(g.growthInSoak(step, o), func(w watched) bool {
+		return !w.Kind.IsMemory() || (hasLasted && w.PerHour >= LeastLeak)
+	})
+}
+
+// growthInSoak returns the steady growth of a running soak that is fast enough for a leak.
+func (g Goal) growthInSoak(step Step, o Observation) []watched {
+	all := inOrderOfUrgency(leakJudge{Goal: g}.watch(podRun{{Step: step, Observation: o}}, nil))
+	return slices.DeleteFunc(all, func(w watched) bool { return !w.isFastEnough() })
 }
 
 // Outgrows is true if memory that a step sizes grows steadily, has used half of its headroom, and may get more.
@@ -147,7 +164,7 @@ func UnsettledIn(goal Goal, step Step, o Observation) (all []Unsettled) {
 	}
 	if step.sizes() {
 		for _, w := range goal.growthInSoak(step, o) {
-			add(w.AsUnsettled(), w.Kind.IsMemory())
+			add(w.AsUnsettled(), w.Kind.IsMemory()) // judgeMemory has said whether that growth matters
 		}
 	}
 	load := step.Load(goal.Scenario(step.Scenario))
@@ -210,7 +227,7 @@ func (u Unsettled) String() string {
 	}
 	text := name + grows + g.amount(u.PerHour) + " an hour"
 	if left, reaches := u.TimeToLimit(); reaches {
-		end := reachesLimit + Memory.Text(int64(u.Limit))
+		end := ", and would reach a limit of " + Memory.Text(int64(u.Limit))
 		if u.LiveData {
 			end = ", and would outgrow its heap"
 		}
@@ -218,9 +235,6 @@ func (u Unsettled) String() string {
 	}
 	return text
 }
-
-// reachesLimit begins the clause that forecasts when memory reaches its limit.
-const reachesLimit = ", and would reach a limit of "
 
 // inMinutes returns the end of a forecast, such as " in 2 h 05 min".
 func inMinutes(left time.Duration) string {
@@ -234,20 +248,9 @@ func (u Unsettled) name() string {
 	return Growth{Metric: u.Metric, Container: u.Container}.name()
 }
 
-// course is a figure over time; at is in hours, ascending.
-type course struct{ at, values []float64 }
-
-func (c course) between(from, to float64) course {
-	i, _ := slices.BinarySearch(c.at, from)
-	j, _ := slices.BinarySearch(c.at, to)
-	return course{c.at[i:j], c.values[i:j]}
-}
-
-func (c course) hours() float64 { return c.at[len(c.at)-1] - c.at[0] }
-
 // last is that share of the course, and leastSpan and leastSamples at least.
 func (c course) last(share float64) course {
-	from := c.at[len(c.at)-1] - max(share*c.hours(), leastSpan.Hours())
+	from := c.at[len(c.at)-1] - max(share*c.span(), leastSpan.Hours())
 	return c.between(min(from, c.at[max(len(c.at)-leastSamples, 0)]), math.Inf(1))
 }
 
@@ -257,8 +260,12 @@ func (c course) asCPU(use ContainerUse) (_ Unsettled, settled bool) {
 	}
 	end := c.last(0.25)
 	u := Unsettled{Metric: metric.CPUUse, Container: use.Container, Level: median(end.values)}
-	if u.PerHour, u.Steady = riseOf(end.at, end.values, median); u.PerHour < 0 {
-		_, u.Steady = riseOf(end.at, end.values, func(block []float64) float64 { return -median(block) })
+	levels := end.medians()
+	rise, _ := levels.trend(0)
+	fall, _ := course{levels.at, lists.Map(levels.values, func(v float64) float64 { return -v })}.trend(0)
+	u.PerHour, u.Steady = rise.slope, rise.steady
+	if fall.steady {
+		u.PerHour, u.Steady = -fall.slope, true
 	}
-	return u, !u.Steady || math.Abs(u.PerHour)*end.hours() < cpuChange*u.Level
+	return u, !u.Steady || math.Abs(u.PerHour)*end.span() < cpuChange*u.Level
 }

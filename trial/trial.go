@@ -83,7 +83,7 @@ type Step struct {
 	// FullHeaps names the containers in which a JVM, if there is one, touches its whole heap at the start. Other programs run as always.
 	FullHeaps []string `json:"full_heaps,omitempty"`
 	// CollectedHeaps names those in which a JVM or Node.js is made to collect all its garbage now and then,
-	// so that its live data can be read. In a leak test, Go collects its garbage early there too.
+	// so that its live data can be read. In a leak test, Go, .NET and Ruby collect their garbage early there too.
 	CollectedHeaps []string `json:"collected_heaps,omitempty"`
 	// DumpsGoroutines is true if the Go programs among those are ended after DumpAfter, to list their goroutines.
 	DumpsGoroutines bool `json:"dumps_goroutines,omitempty"`

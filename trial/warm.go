@@ -127,7 +127,7 @@ func offered(o Observation, from, to float64) float64 {
 // compiler is at work. Otherwise the p95 would be that of the warm-up.
 func (c course) withoutWarmUp() course {
 	half := len(c.at) / 2
-	isShort := c.hours() < (leastSpan * 3 / 4).Hours()
+	isShort := c.span() < (leastSpan * 3 / 4).Hours()
 	if isShort || lists.Mean(c.values[:half]) <= (1+cpuChange)*lists.Mean(c.values[half:]) {
 		return c
 	}
@@ -136,10 +136,6 @@ func (c course) withoutWarmUp() course {
 
 // means divides the course into equal parts of window or a little more; one part if it is shorter.
 func (c course) means(window time.Duration) []float64 {
-	n := min(max(int(math.Round(c.hours()*3600)/window.Seconds()), 1), len(c.at))
-	all := make([]float64, n)
-	for b := range all {
-		all[b] = lists.Mean(c.values[b*len(c.at)/n : (b+1)*len(c.at)/n])
-	}
-	return all
+	parts := c.blocks(max(int(math.Round(c.span()*3600)/window.Seconds()), 1))
+	return lists.Map(parts, func(part course) float64 { return lists.Mean(part.values) })
 }

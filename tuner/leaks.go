@@ -1,14 +1,13 @@
 package tuner
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/trial"
+	"github.com/plimsoll/plimsoll/trial/metric"
 )
 
 // This file joins a search with the leak test that follows it. That test is the one of a check.
@@ -23,9 +22,6 @@ type RunExtra func(trial.Step) (trial.Trial, error)
 // a heap, tells a leak from a cache, and finds the place.
 func FollowUp(ctx context.Context, goal trial.Goal, trials []trial.Trial, r trial.Result, run RunExtra,
 ) (trial.Result, error) {
-	for _, part := range r.Parts {
-		r.Leak = cmp.Or(r.Leak, part.Leak)
-	}
 	soak, found := soakToFollowUp(goal, trials, r)
 	if !found {
 		return r, nil
@@ -42,7 +38,7 @@ func FollowUp(ctx context.Context, goal trial.Goal, trials []trial.Trial, r tria
 	known := []trial.Trial{underCPUOf(withCore, soak)}
 	step, more := goal.NextLeakTrial(known, nil)
 	step.Fresh = step.Fresh || soak.Number < len(trials)
-	for more && ctx.Err() == nil && (r.Leak != nil || step.For <= left) {
+	for more && ctx.Err() == nil && step.For <= left {
 		step.Settings = values
 		if step.Rate > goal.Scenario(step.Scenario).PeakRate() {
 			step.Settings = withCore
@@ -55,26 +51,16 @@ func FollowUp(ctx context.Context, goal trial.Goal, trials []trial.Trial, r tria
 		left -= t.Elapsed
 		step, more = goal.NextLeakTrial(known, nil)
 	}
-	isOver := !more && (len(known) > 1 || r.Leak != nil || soak.Step.Settle == nil)
-	test := goal.JudgeLeaks(known, nil, isOver)
-	if _, leaks := test.Leak(); !leaks && !goal.MayGoOn(soak.Step.Scenario) {
+	tested := known[1:]
+	test := goal.JudgeLeaks(known, nil)
+	_, leaks := test.Leak()
+	if test == nil || (!leaks && !more && len(tested) == 0 && !goal.MayGoOn(soak.Step.Scenario)) {
 		return r, nil // the verdict of a soak with a fixed length says what that soak could not rule out
 	}
-	if test != nil && more {
-		test.Untested = "the leak test was interrupted, or ran out of time"
+	if !leaks {
+		test.NoteEnd(tested, more)
 	}
-	tested := known[1:]
-	r = withLeakTest(goal, trials, r, soak, noteFailure(test, tested))
-	return withFailedTrial(r, tested), nil
-}
-
-// noteFailure returns the test, which counts as untested if it has had trials and none of them has passed.
-func noteFailure(test *trial.LeakTest, tested []trial.Trial) *trial.LeakTest {
-	hasPassed := slices.ContainsFunc(tested, func(t trial.Trial) bool { return t.Verdict.Judgement == trial.Pass })
-	if test != nil && len(tested) > 0 && !hasPassed {
-		test.Untested = "the leak test failed: " + tested[len(tested)-1].Verdict.Why
-	}
-	return test
+	return withFailedTrial(withLeakTest(goal, trials, r, test), tested), nil
 }
 
 // withFailedTrial takes back the confirmation if the values have run out of memory in the leak test. A kill at a higher
@@ -116,11 +102,12 @@ func underCPUOf(settings trial.Settings, soak trial.Trial) trial.Trial {
 // soakToFollowUp returns the soak that has waited for the memory to settle, or else the last one. It returns false if
 // the search needs no leak test. A search for the diff of a check needs none, because that check has had its own.
 func soakToFollowUp(goal trial.Goal, trials []trial.Trial, r trial.Result) (soak trial.Trial, found bool) {
-	if goal.Job != nil || (r.Leak == nil && (!r.Verified || goal.FollowsCheck)) {
+	grows := endedForGrowth(r)
+	if goal.Job != nil || (!grows && (!r.Verified || goal.FollowsCheck)) {
 		return soak, false
 	}
 	for _, t := range trials {
-		counts := r.Leak != nil || (t.Verdict.Judgement == trial.Pass && t.Step.PlateauIn == 0)
+		counts := grows || (t.Verdict.Judgement == trial.Pass && t.Step.PlateauIn == 0)
 		if t.Step.Soak() && counts {
 			soak = t
 			found = true
@@ -129,53 +116,33 @@ func soakToFollowUp(goal trial.Goal, trials []trial.Trial, r trial.Result) (soak
 	return soak, found
 }
 
-// withLeakTest returns the result with the verdict of the leak test, which may be nil. A leak takes back the
-// confirmation. If the test has seen the growth stop, a search that has ended for that growth only lacked time.
-func withLeakTest(goal trial.Goal, trials []trial.Trial, r trial.Result, soak trial.Trial, test *trial.LeakTest,
-) trial.Result {
-	if test == nil {
-		return r
+// endedForGrowth reports whether the search has ended because something that can run out grew steadily.
+func endedForGrowth(r trial.Result) bool {
+	grows := func(u trial.Unsettled) bool { return u.Steady && u.Metric == metric.MemoryUse }
+	return !r.Verified && slices.ContainsFunc(r.Unsettled, grows)
+}
+
+// withLeakTest returns the result with the verdict of the leak test. A leak, or growth that the test has not explained,
+// takes back the confirmation. If the test has seen the growth stop, a search that has ended for that growth only
+// lacked time.
+func withLeakTest(goal trial.Goal, trials []trial.Trial, r trial.Result, test *trial.LeakTest) trial.Result {
+	switch leak, leaks := test.Leak(); {
+	case leaks:
+		r = unconfirmed(goal, trials, r, "container "+leak.String()+". No limit fixes a leak")
+		r.Leak = new(leak.AsUnsettled())
+		r.Unsettled = []trial.Unsettled{*r.Leak}
+	case r.Verified && test.Doubt() != "":
+		r = unconfirmed(goal, trials, r, test.Doubt())
+	case !r.Verified && test.Doubt() == "":
+		r.Why = fmt.Sprintf("%s in the soak, but the growth stopped within %d requests, as that of a cache does%s",
+			r.Unsettled[0], test.Hits, nothingLowered)
 	}
 	r.LeakTest = test
-	for _, l := range test.Growth {
-		switch {
-		case l.Trend == trial.Grows && (!r.Verified || !changesNoValue(goal, soak, r.Settings, l)):
-			r = endForLeak(goal, trials, r, l)
-			r.LeakTest = test
-			return r
-		case l.Trend == trial.Grows:
-			r.Warnings = append(r.Warnings, "container "+l.String()+". No limit fixes a leak")
-		case r.Verified && l.Trend == trial.Unclear && l.PerHour >= l.Smallest:
-			r.Warnings = append(r.Warnings, l.String())
-		}
-	}
-	isOpen := func(l trial.Leak) bool { return l.Trend != trial.Flat }
-	if test.Untested != "" {
-		r.Warnings = append(r.Warnings, "leaks were not tested, because "+test.Untested)
-	} else if r.Leak != nil && !slices.ContainsFunc(test.Growth, isOpen) {
-		r.Why = fmt.Sprintf("%s in the soak, but the growth stopped within %d requests, as that of a cache does%s",
-			r.Leak, test.Hits, nothingLowered)
-		r.Leak = nil
-	}
 	return r
 }
 
-// changesNoValue reports whether the values are no worse than today's despite the leak: the deployed version lasts for
-// an hour or more, and its memory falls no further than the live Pods allow. A check that judges no change passes
-// beside such a leak too.
-func changesNoValue(goal trial.Goal, soak trial.Trial, values trial.Settings, leak trial.Leak) bool {
-	memory := trial.Limit{Container: leak.Container, Resource: trial.Memory}
-	limit, today := values.Limit(memory), goal.Before.Limit(memory)
-	keepsLimit := limit == 0 || (today > 0 && limit >= today)
-	keepsRequest := values.Request(memory) >= goal.Before.Request(memory)
-	isUrgent := leak.RunsOut != "" && leak.TimeToLimit < time.Hour
-	isKnown := slices.Contains(soak.Step.KnownLevels, leak.Container)
-	return goal.Release == nil && keepsLimit && (keepsRequest || isKnown) && !isUrgent
-}
-
-// endForLeak returns a result that is not confirmed. A single workload also keeps today's memory.
-func endForLeak(goal trial.Goal, trials []trial.Trial, r trial.Result, leak trial.Leak) trial.Result {
-	why := "container " + leak.String() + ". No limit fixes a leak"
+// unconfirmed returns the result without its confirmation. A single workload also keeps today's memory.
+func unconfirmed(goal trial.Goal, trials []trial.Trial, r trial.Result, why string) trial.Result {
 	if goal.Application == nil {
 		why += nothingLowered
 	}
@@ -188,9 +155,5 @@ func endForLeak(goal trial.Goal, trials []trial.Trial, r trial.Result, leak tria
 	r.Verified = false
 	r.Outcome = trial.NotConfirmed
 	r.Why = why
-	if r.Leak == nil {
-		r.Leak = new(leak.AsUnsettled())
-		r.Unsettled = []trial.Unsettled{*r.Leak}
-	}
 	return r
 }

@@ -162,9 +162,6 @@ func (s *search) notSettled() trial.Step {
 	}
 	step := s.end(trial.NotConfirmed, "")
 	r := step.Result
-	if r.Leak = s.soaks.leak; r.Leak != nil {
-		why = fmt.Sprintf("memory leaks, and no limit fixes that. After a soak of %s", length)
-	}
 	var facts []string
 	for _, u := range s.soaks.unsettled {
 		if c, _ := r.Settings.Of(u.Container); u.Metric == metric.MemoryUse && !u.LiveData && c.MemoryLimit > 0 && t.Step.Settle != nil {
@@ -181,8 +178,7 @@ func (s *search) notSettled() trial.Step {
 	}
 	r.Covered, r.NotCovered = s.covered(t, nil)
 	r.Warnings, r.Notes = trial.Warnings(*t), trial.Notes(*t) // a session for each hit may be why it grows
-	if r.Leak == nil && (len(t.Observation.Kills) > 0 ||
-		slices.ContainsFunc(r.Unsettled, func(u trial.Unsettled) bool { return u.Metric == metric.MemoryUse })) {
+	if len(t.Observation.Kills) > 0 {
 		r.Warnings = append(r.Warnings, "if this is a leak, a higher memory limit only delays the OOM kill: compare heap profiles from the start and the end of a soak")
 	}
 	step.Reason = r.Why

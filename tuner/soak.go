@@ -22,8 +22,8 @@ type soaks struct {
 	filling *limit
 	// growing: the last one had not settled, and no more memory is worth a soak.
 	growing bool
-	// leak is what has leaked in the last one. It is nil unless the search ends for that.
-	leak *trial.Unsettled
+	// outlasted is true if the last one has given up waiting for steady growth, which the leak test has to explain.
+	outlasted bool
 
 	failed      int
 	unexplained int  // in a row, with no limit near
@@ -41,12 +41,9 @@ func (s *search) readSoak(t *trial.Trial) {
 			s.readLevel(ample, t)
 		}
 	}
-	leak, leaks := s.goal.LeakInSearch(t.Step, t.Observation)
-	k.leak = nil
+	k.outlasted = s.goal.OutlastsSoak(t.Step, t.Observation) && len(k.unsettled) > 0
 	switch {
-	case leaks:
-		k.unsettled = []trial.Unsettled{leak}
-		k.leak = &leak
+	case k.outlasted:
 		k.growing = true
 	case t.Step.Purpose == trial.Room && k.unexplained > 1:
 		if k.unexplained, k.ampleFailed = 0, !passed; passed {
@@ -95,7 +92,7 @@ func (s *search) soak() (step trial.Step, open bool) {
 	step = s.step(trial.Confirm, s.goal.Tuning.Confirm, "a soak on fresh replicas at exactly "+s.textOf(settings))
 	step.Settings, step.Whole = settings, true
 	switch fits := s.fitsBudget(step, false); {
-	case k.growing && k.leak == nil && fits && s.hasMoreTime(k.last):
+	case k.growing && !k.outlasted && fits && s.hasMoreTime(k.last):
 		if s.goal.FollowsCheck && k.last == s.firstPass { // the check has found that soak's values too low
 			return s.afterLastSoak(step), true
 		}

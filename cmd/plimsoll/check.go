@@ -60,7 +60,7 @@ about to run out, or production needs more than the test.`,
 		"if a release needs higher values, search for them, and write the diff of its manifests to this `file`")
 	f.StringSliceVar(&failOn, "fail-on", nil, "also fail on these `findings`: too-large (a CPU or memory setting is more than twice the peak usage)")
 	f.BoolVar(&config.OtherMachine, "allow-other-machine", false, "compare even if the reports were measured on different kinds of machine")
-	f.DurationVar(&config.MaxTime, "max-time", 0, "time limit for all trials (default per workload: 14m, "+
+	f.DurationVar(&config.MaxTime, "max-time", 0, "time limit for all trials (default per workload: 25m, "+
 		"or more for long scenarios; for a Job, tuning.budget.time)")
 	pull := &config.PullRequest
 	f.StringVar(&pull.Target, "target-branch", "",

@@ -30,10 +30,12 @@ func (p *period) rising(ctx context.Context) (text string) {
 		if limit == 0 || watched < leastRising || s.First+len(s.Values) < p.span.Len()-1 {
 			continue
 		}
-		perHour, level := growth(s.Values, leastRise*limit)/watched.Hours(), s.Values[len(s.Values)-1]
+		known := slices.DeleteFunc(slices.Clone(s.Values), math.IsNaN)
+		perHour := trial.SteadyGrowth(known, leastRise*limit) * float64(len(known)) / watched.Hours()
 		if perHour == 0 {
 			continue
 		}
+		level := known[len(known)-1]
 		left := time.Duration(min(max(limit-level, 0)/perHour, 1e6) * float64(time.Hour))
 		if left < min(max(day, watched), soonest) {
 			soonest, text = left, fmt.Sprintf("The memory of %s rises by %s an hour, and would reach its limit of %s in %s", container,
@@ -41,17 +43,4 @@ func (p *period) rising(ctx context.Context) (text string) {
 		}
 	}
 	return text
-}
-
-// growth is by how much values would rise over their whole length at the pace of their end; 0 unless they rise in both of the last two
-// quarters. It takes the least value of each quarter: peaks follow the load and the garbage collector, and a leak lifts the floor.
-func growth(values []float64, least float64) float64 {
-	var floors []float64
-	for i := range 4 {
-		floors = append(floors, quantile(values[i*len(values)/4:(i+1)*len(values)/4], 0))
-	}
-	if slices.ContainsFunc(floors, math.IsNaN) || floors[1] >= floors[2] || floors[2] >= floors[3] || floors[3]-floors[1] < least {
-		return 0
-	}
-	return 4 * (floors[3] - floors[2])
 }

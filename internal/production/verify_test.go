@@ -190,9 +190,3 @@ func TestAQuantileBeyondTheLastBucketMissesABoundAtItsEnd(t *testing.T) {
 		t.Errorf("p99 is %g s, and needs %q", seconds, needs)
 	}
 }
-
-func TestGrowthThatBeginsLate(t *testing.T) {
-	if late, step := growth([]float64{50, 50, 60, 70}, 1), growth([]float64{50, 50, 70, 70}, 1); late != 40 || step != 0 {
-		t.Errorf("a leak in the second half: %v, want 4 × 10; a single step: %v, want 0", late, step)
-	}
-}

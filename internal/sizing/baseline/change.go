@@ -73,6 +73,3 @@ func (v VersionBefore) whyNotCompared() string {
 	}
 	return "the base version was not tested: " + why
 }
-
-// judgesChange reports whether the check is that of a release, or has a version before.
-func (g Goal) judgesChange() bool { return isKind[Release](g) || g.Versus.Stage != Absent }

@@ -103,9 +103,6 @@ func (g Goal) assess(trials []trial.Trial, stopped error) (_ Check, doubt string
 		c.findTooLarge(g, trials)
 	}
 	c.sortFindings()
-	if c.hasError() && c.LeakTest != nil && c.LeakTest.Untested == noTimeForLeakTest {
-		c.LeakTest.Untested = failedBeforeLeakTest
-	}
 	return c, doubt
 }
 

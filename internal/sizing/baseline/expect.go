@@ -9,7 +9,7 @@ import (
 
 const (
 	// defaultTime is the least default for the time of all trials. It has room for the leak test, and for repeats.
-	defaultTime = 14 * time.Minute
+	defaultTime = 25 * time.Minute
 	// aroundTrials is kept for starts and last counters.
 	aroundTrials = 2 * time.Minute
 )

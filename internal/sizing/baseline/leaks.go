@@ -1,7 +1,6 @@
 package baseline
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -12,12 +11,6 @@ import (
 // This file fits the leak test into a check, and turns its result into findings. trial/leak_judge.go says what a leak
 // is, and trial/leak_follow_up.go chooses the trials.
 
-// fillsSoon is the time within which a leak keeps a check from passing, even if that check judges no change.
-const fillsSoon = time.Hour
-
-// failsForLeaks reports whether a leak is an error. Otherwise the check can't tell whether the leak is new.
-func (g Goal) failsForLeaks() bool { return g.judgesChange() || isKind[Stored](g) }
-
 // trialsBefore returns the trials of the version before, or else those of a stored baseline.
 func (g Goal) trialsBefore() []trial.Trial {
 	if stored, isStored := g.Kind.(Stored); isStored && len(g.Versus.Trials) == 0 {
@@ -26,26 +19,36 @@ func (g Goal) trialsBefore() []trial.Trial {
 	return g.Versus.Trials
 }
 
-// nextForLeaks returns the next trial of the leak test, or false if none is due. A first answer follows up only what
-// would run out soon. So does a check that has failed already, because such a leak may be the cause of the failure.
+// nextForLeaks returns the next trial of the leak test, or false if none is due or there is no time for that trial.
 func (g Goal) nextForLeaks(trials []trial.Trial, elapsed time.Duration) (trial.Step, bool) {
+	const aroundTrial = 30 * time.Second
+	others, _ := SplitOffLeakTest(trials)
+	step, isDue := g.dueLeakTrial(trials, isKind[Quick](g) || g.isAnswered(others))
+	return step, isDue && elapsed+step.For+aroundTrial <= g.MaxTime
+}
+
+// dueLeakTrial returns the next trial of the leak test, or false if none is due. With onlyIfUrgent, the test begins
+// only for growth that would run out soon. That is enough for a first answer, and for a check that has failed already,
+// where such a leak may be the cause of the failure.
+func (g Goal) dueLeakTrial(trials []trial.Trial, onlyIfUrgent bool) (trial.Step, bool) {
 	others, tested := SplitOffLeakTest(trials)
-	test := g.JudgeLeaks(trials, g.trialsBefore(), false)
+	test := g.JudgeLeaks(trials, g.trialsBefore())
 	_, leaks := test.Leak()
 	if test == nil || (!leaks && settled(others)) {
 		return trial.Step{}, false
 	}
-	needsUrgency := isKind[Quick](g) || (!leaks && g.isAnswered(others))
-	isUrgent := func(l trial.Leak) bool { return l.Steady && runsOutSoon(l) }
-	if needsUrgency && len(tested) == 0 && !slices.ContainsFunc(test.Growth, isUrgent) {
+	isUrgent := func(l trial.Leak) bool { return l.Steady && l.RunsOutSoon() }
+	if onlyIfUrgent && !leaks && len(tested) == 0 && !slices.ContainsFunc(test.Growth, isUrgent) {
 		return trial.Step{}, false
 	}
-	const aroundTrial = 30 * time.Second
-	step, more := g.NextLeakTrial(trials, g.trialsBefore())
-	return step, more && elapsed+step.For+aroundTrial <= g.MaxTime
+	return g.NextLeakTrial(trials, g.trialsBefore())
 }
 
-func runsOutSoon(l trial.Leak) bool { return l.RunsOut != "" && l.TimeToLimit < fillsSoon }
+// fillsSoon reports whether the leak test is due for growth that would run out soon, and so matters more than repeats.
+func (g Goal) fillsSoon(trials []trial.Trial) bool {
+	_, isDue := g.dueLeakTrial(trials, true)
+	return isDue
+}
 
 // SplitOffLeakTest returns the trials of the leak test apart from all others.
 func SplitOffLeakTest(trials []trial.Trial) (others, leakTest []trial.Trial) {
@@ -64,46 +67,36 @@ func ranOutOfMemory(t trial.Trial) bool {
 	return isFinal(t) && t.Verdict.Culprit != nil && t.Verdict.Culprit.Resource == trial.Memory
 }
 
-// These are the reasons why a leak test that was due has not run.
-const (
-	noTimeForLeakTest    = "there was no time for the leak test"
-	failedBeforeLeakTest = "the check had already failed"
-)
-
-// findLeaks adds the result of the leak test to the check. Any other failure than a lack of memory may come from the
-// collections in that test, which production does not have. doubt is set if a leak that fails no check is urgent.
+// findLeaks adds the result of the leak test to the check, and returns a doubt if that test has left a leak open. Any
+// other failure than a lack of memory may come from the collections in that test, which production does not have.
 func (c *Check) findLeaks(g Goal, all []trial.Trial) (doubt string) {
 	_, tested := SplitOffLeakTest(all)
-	mayFollowUp := g.MayGoOn(g.Tuning.Confirm)
-	test := g.JudgeLeaks(all, g.trialsBefore(), len(tested) > 0 || !mayFollowUp)
+	test := g.JudgeLeaks(all, g.trialsBefore())
 	_, leaks := test.Leak()
+	_, isDue := g.dueLeakTrial(all, isKind[Quick](g))
 	if t, found := lists.Find(tested, ranOutOfMemory); found && !leaks {
 		c.addFailure(g.isExcused(t), t)
 	}
-	if test == nil || (!leaks && (!mayFollowUp || (isKind[Quick](g) && len(tested) == 0))) {
+	isOptional := isKind[Quick](g) || !g.MayGoOn(g.Tuning.Confirm)
+	if test == nil || (isOptional && !leaks && !isDue && len(tested) == 0) {
 		return "" // the soak's own verdict says what it could not rule out
 	}
-	if _, isDue := g.NextLeakTrial(all, g.trialsBefore()); isDue && len(tested) == 0 {
-		test.Untested = noTimeForLeakTest
-	} else if n := len(tested); n > 0 && len(judgedAs(trial.Pass, tested)) == 0 && !leaks {
-		test.Untested = "the leak test failed: " + tested[n-1].Verdict.Why
+	if !leaks {
+		test.NoteEnd(tested, isDue)
 	}
 	c.LeakTest = test
 	for _, l := range test.Growth {
-		isOpen := l.Trend == trial.Unclear && l.PerHour >= l.Smallest && (l.Steady || len(tested) > 0)
-		if l.Trend != trial.Grows && (leaks || settled(all) || (!isOpen && l.Trend != trial.Slow)) {
-			continue
-		}
-		f := Finding{Rule: Growth, Container: l.Container, Text: l.String(), Trials: l.Trials}
-		f.Error = l.Trend == trial.Grows && g.failsForLeaks()
-		f.Shared = l.Trend == trial.Slow
-		c.Findings = append(c.Findings, f)
-		if !f.Error && !f.Shared && l.Steady && runsOutSoon(l) {
-			c.Filling = true
-			doubt = cmp.Or(doubt, l.String()+". No SLO is missed yet")
+		if l.Trend == trial.Grows || (l.Trend == trial.Slow && !leaks && !settled(all)) {
+			c.Findings = append(c.Findings, Finding{Rule: Growth, Container: l.Container, Text: l.String(),
+				Trials: l.Trials, Error: l.Trend == trial.Grows, Shared: l.Trend == trial.Slow})
 		}
 	}
-	return doubt
+	if settled(all) { // a kill has failed the check, unless the version before was killed too
+		return ""
+	}
+	l, isOpen := test.Unexplained()
+	c.Filling = isOpen && l.Steady && l.RunsOutSoon()
+	return test.Doubt()
 }
 
 // memoryGrowth returns the growth of each container's heap, or of its memory if it has no heap that was read.
@@ -116,9 +109,4 @@ func memoryGrowth(test *trial.LeakTest, g Goal) (all []MemoryGrowth) {
 		}
 	}
 	return all
-}
-
-// hasLeakOf reports whether the findings name growth of that container.
-func (c *Check) hasLeakOf(container string) bool {
-	return slices.ContainsFunc(c.Findings, func(f Finding) bool { return f.Rule == Growth && f.Container == container })
 }

@@ -47,7 +47,7 @@ func (Repeated) assess(g Goal, c *Check, all []trial.Trial) (doubt string) {
 		if before, _ := SplitOffLeakTest(g.Versus.Trials); len(before) > 0 {
 			return c.addComparison(g, before, trials, Compare(before, trials))
 		}
-		if len(trials) < mostTrials && !settled(trials) && !c.Filling {
+		if len(trials) < mostTrials && !settled(trials) {
 			c.note("with only %s, this run will show only larger changes as a baseline",
 				units.Count(len(trials), "trial"))
 		}
@@ -98,7 +98,7 @@ func ownTrials(trials []trial.Trial) []trial.Trial {
 func nextOfTwo(g Goal, trials []trial.Trial, elapsed time.Duration) (step trial.Step, ok bool) {
 	n := len(trials)
 	compared := n >= 2 && isKind[Stored](g) && !singleRepeat(g.storedTrials(), trials) && undecided(g, trials) == ""
-	growing := n >= 2 && g.filling(trials) != ""
+	growing := n >= 2 && g.fillsSoon(trials)
 	enough := settled(trials) || growing || ((n >= mostTrials || compared) && !g.wantsMore(trials))
 	if enough || (n >= 2 && elapsed+trials[n-2].Elapsed > g.MaxTime) {
 		return trial.Step{}, false

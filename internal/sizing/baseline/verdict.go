@@ -22,9 +22,7 @@ func (c *Check) assessLoads(g Goal, all []trial.Trial, compare func(Goal, []tria
 		all = all[1:]
 	}
 	trials := ownTrials(all)
-	filling := g.filling(trials)
-	c.Filling = filling != ""
-	doubt := cmp.Or(filling, c.judgeScenarios(g, all), compare(g, trials), c.findLeaks(g, all))
+	doubt := cmp.Or(c.judgeScenarios(g, all), compare(g, trials), c.findLeaks(g, all))
 	if g.Tuning.Check.FailOnChange && g.Versus.Stage != Absent && len(c.Differences) == 0 {
 		doubt = cmp.Or(doubt, "check.fail_on_change is set, but no figure could be compared with the base version")
 	}
@@ -129,23 +127,6 @@ func (c *Check) addComparison(g Goal, before, trials []trial.Trial, all Comparis
 	return doubt
 }
 
-// filling says which memory was about to reach its limit in a soak or a first answer of a fixed length; "" if none was.
-func (g Goal) filling(trials []trial.Trial) string {
-	for _, t := range slices.Backward(trials) {
-		if (t.Step.Purpose != trial.Confirm && !isKind[Quick](g)) || t.Verdict.Judgement != trial.Pass {
-			continue
-		}
-		u, found := g.AboutToFill(t)
-		before, _ := g.counterpart(t)
-		if _, shared := g.AboutToFill(before); !found || shared {
-			break
-		}
-		const remedy = "run \"plimsoll tune\", with \"for: auto\" in its soak"
-		return fmt.Sprintf("%s. No SLO is missed yet; to see whether the growth stops, %s", u, remedy)
-	}
-	return ""
-}
-
 // findGrowth judges the last soak.
 func (c *Check) findGrowth(trials []trial.Trial) {
 	for _, t := range slices.Backward(trials) {
@@ -154,7 +135,7 @@ func (c *Check) findGrowth(trials []trial.Trial) {
 		}
 		for _, g := range t.Verdict.Growth {
 			switch {
-			case g.Metric == metric.MemoryUse && c.hasLeakOf(g.Container):
+			case g.Metric == metric.MemoryUse && c.LeakTest != nil:
 			case g.Trend == trial.Grows:
 				c.add(Finding{Rule: Growth, Container: g.Container, Text: g.Why}, t)
 			case g.Trend == trial.Unclear && g.Metric == metric.MemoryUse && t.Verdict.Judgement == trial.Pass:

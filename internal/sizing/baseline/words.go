@@ -20,12 +20,8 @@ import (
 // code. It returns "" if the verdict says nothing about that version.
 func (c Check) Headline(trials []trial.Trial) string {
 	verdict := "fits its requests and limits"
-	switch leak, leaks := c.LeakTest.Leak(); {
-	case c.FailsBy(Growth) && leaks && len(trials[0].Step.Settings) > 1:
-		return "In this version, " + leak.String()
-	case c.FailsBy(Growth) && leaks:
-		return "This version " + leak.Clause()
-	case c.FailsBy(Growth): // as earlier versions have stored it
+	switch {
+	case c.FailsBy(Growth): // as earlier versions have stored it, without a leak test
 		return "This version leaks memory"
 	case c.FailsBy(Regression):
 		return capitalized(c.ClearChange())

@@ -108,13 +108,21 @@ const (
 	DumpsGoroutines  = "goroutines"
 )
 
-// Variables returns the names and values of the variables that a container gets in a leak test. With GOGC=10, the
-// memory of a Go program follows its live data, however rarely that program would otherwise collect.
+// Variables returns the names and values of the variables that a container gets in a leak test. They make Go, .NET
+// and Ruby collect their garbage early, so that their memory follows their live data.
 func (h HeapChanges) Variables(container string) [][2]string {
 	if h.LeakTest == "" || !slices.Contains(h.Collected, container) {
 		return nil
 	}
-	return [][2]string{{LeakTestVariable, h.LeakTest}, {"GOGC", "10"}}
+	return [][2]string{
+		{LeakTestVariable, h.LeakTest},
+		{"GOGC", "10"},
+		{"DOTNET_GCConserveMemory", "9"},
+		{"DOTNET_GCgen0size", "400000"}, // 4Mi, in hexadecimal
+		{"RUBY_GC_HEAP_GROWTH_FACTOR", "1.05"},
+		{"RUBY_GC_HEAP_OLDOBJECT_LIMIT_FACTOR", "1.05"},
+		{"RUBY_GC_OLDMALLOC_LIMIT_MAX", "16777216"},
+	}
 }
 
 // Any is true if a container is named.

@@ -22,6 +22,7 @@ type Runner struct {
 	random    *rand.Rand
 	elapsed   time.Duration
 	leaked    []float64 // bytes per container since the replicas started
+	levels    []float64 // the noise of each container's memory, which stays while the replicas do
 	running   trial.Settings
 }
 
@@ -45,9 +46,11 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 	if step.Replicas > 0 && step.Replicas != r.service.Replicas {
 		r.service.Replicas, fresh = step.Replicas, true
 	}
-	if fresh {
+	if fresh || r.levels == nil {
 		clear(r.leaked)
+		r.levels = draws.memory
 	}
+	draws.memory = r.levels
 	draws.long = step.Load(scenario).Duration() >= time.Minute
 	draws.warm, draws.disturbed = !fresh, r.service.Disturbed > 0 && r.random.Float64() < r.service.Disturbed
 	r.running, draws.fullHeaps = step.Settings, step.FullHeaps

@@ -1,0 +1,88 @@
+package trial
+
+import (
+	"math"
+	"slices"
+	"time"
+)
+
+// This file has the experiment that tells a cache from a leak. One Pod gets a burst, then the usual rate until the
+// entries of a cache have expired, and then the burst again. A leak adds as much again, and a cache reuses its memory.
+// If the rate may not rise, all three parts have the usual rate.
+
+// cacheLife is the time after which the burst is repeated: entries may live for ten minutes, and a cache may look for
+// expired entries only once a minute.
+const cacheLife = 11 * time.Minute
+
+// burst returns the first trials of the run, which have sent more than the soak does.
+func (g Goal) burst(run podRun) podRun {
+	if end := slices.IndexFunc(run, func(t Trial) bool { return !g.isFaster(t.Step) }); end >= 0 {
+		return run[:end]
+	}
+	return run
+}
+
+// beforeRepeat returns the trials of a leak test that began before the burst was due again.
+func (g leakJudge) beforeRepeat(run podRun) podRun {
+	var planned time.Duration
+	for i, t := range run {
+		if planned >= g.repeatsAfter() {
+			return run[:i]
+		}
+		planned += t.Step.For
+	}
+	return run
+}
+
+// repeatsAfter returns for how long a Pod gets load before the burst is repeated.
+func (g leakJudge) repeatsAfter() time.Duration { return max(cacheLife, g.settledAfter) }
+
+// growth is the trend of one amount over the hits of a run.
+type growth struct {
+	trend
+	// isRepeated is true if the amount was read while the burst was repeated. isReused is true if that burst added
+	// less than the hits before it did. Unless noise explains that, the slope is what that burst added.
+	isRepeated, isReused bool
+	// followsClock is true if each hit has added much more at the usual rate than in the burst. The trend is then that
+	// of the usual rate.
+	followsClock bool
+}
+
+// growthOf returns how the amounts c have grown in the run. It returns false if there are too few readings.
+func (g leakJudge) growthOf(run podRun, c course, kind LeakKind) (_ growth, known bool) {
+	const blocksOfTenSeconds = 72
+	rules := leakRules[kind]
+	burstEndsAt, _ := g.burst(run).load()
+	repeatsAt, _ := g.beforeRepeat(run).load()
+	whole, known := c.trend(rules.leastRise)
+	inBurst, _ := c.between(0, burstEndsAt).trend(rules.leastRise)
+	atUsualRate, _ := c.between(burstEndsAt, repeatsAt).trend(rules.leastRise)
+	followsClock := burstEndsAt > 0 && atUsualRate.steady && atUsualRate.slope > 2*inBurst.slope
+	pace, paceHits := inBurst, burstEndsAt
+	if followsClock {
+		whole = atUsualRate
+	}
+	if followsClock || burstEndsAt == 0 {
+		pace, paceHits = atUsualRate, repeatsAt-burstEndsAt
+	}
+	floors := c.floors(blocksOfTenSeconds)
+	earlier, later := floors.between(0, repeatsAt+1), floors.between(repeatsAt+1, math.Inf(1))
+	if !known || !kind.IsMemory() || len(earlier.at) == 0 || len(later.at) == 0 {
+		return growth{trend: whole, followsClock: followsClock}, known
+	}
+	if burst := c.between(0, burstEndsAt); !followsClock && len(burst.at) > 1 { // the burst may have ended steeply
+		pace.slope = min(pace.slope, (slices.Max(burst.values)-burst.values[0])/max(burst.span(), 1))
+	}
+	hits := later.at[len(later.at)-1] - earlier.at[len(earlier.at)-1]
+	added := max(slices.Max(later.values)-slices.Max(earlier.values), 0)
+	kept := trend{slope: added / hits, noise: max(rules.wasted*pace.slope, rules.leastRise/hits), steady: true}
+	isReused := kept.slope < 0.8*pace.slope
+	scatter := pace.noise * paceHits / 2 // a trend is that of the later half
+	switch {
+	case isReused && pace.slope*hits-added > scatter:
+		whole = kept
+	case !whole.steady && kept.slope > 2*kept.noise: // memory that grows in steps has added as much again too
+		whole = trend{slope: max(whole.slope, pace.slope), noise: kept.noise, steady: true}
+	}
+	return growth{trend: whole, isRepeated: true, isReused: isReused}, true
+}
