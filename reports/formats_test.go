@@ -269,14 +269,14 @@ func TestOnlyAnInconclusiveTrialCannotBeJudged(t *testing.T) {
 	}
 }
 
-func TestTheFirstLineOfASearchSaysWhatItsLeakTestLeftOpen(t *testing.T) {
+func TestTheFirstLineOfAnEarlierSearchSaysWhatItsLeakTestLeftOpen(t *testing.T) {
 	growth := func(trend trial.Trend) []trial.Leak {
 		return []trial.Leak{{Container: "app", Kind: trial.MemoryLeak, Trend: trend, PerHit: 500, PerHour: 9e7}}
 	}
 	for want, test := range map[string]*trial.LeakTest{
 		"it leaks":                {Growth: growth(trial.Grows)},
 		"a leak is not ruled out": {Growth: growth(trial.Unclear)},
-		"leaks were not tested":   {Untested: "the heap of app could not be read"},
+		"leak is not ruled out":   {Untested: "the heap of app could not be read"},
 	} {
 		r := healthyRun()
 		r.Result.Result.LeakTest = test

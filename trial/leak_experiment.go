@@ -43,6 +43,9 @@ type growth struct {
 	// isRepeated is true if the amount was read while the burst was repeated. isReused is true if that burst added
 	// less than the hits before it did. Unless noise explains that, the slope is what that burst added.
 	isRepeated, isReused bool
+	// mayStillStop is true if memory that was reused has to be watched for one more trial, should it still grow: a
+	// cache may free its entries late, or waste some memory once.
+	mayStillStop bool
 	// followsClock is true if each hit has added much more at the usual rate than in the burst. The trend is then that
 	// of the usual rate.
 	followsClock bool
@@ -52,9 +55,12 @@ type growth struct {
 func (g leakJudge) growthOf(run podRun, c course, kind LeakKind) (_ growth, known bool) {
 	const blocksOfTenSeconds = 72
 	rules := leakRules[kind]
+	whole, known := c.trend(rules.leastRise)
+	if !known || !kind.IsMemory() || !run.isLeakTest() {
+		return growth{trend: whole}, known
+	}
 	burstEndsAt, _ := g.burst(run).load()
 	repeatsAt, _ := g.beforeRepeat(run).load()
-	whole, known := c.trend(rules.leastRise)
 	inBurst, _ := c.between(0, burstEndsAt).trend(rules.leastRise)
 	atUsualRate, _ := c.between(burstEndsAt, repeatsAt).trend(rules.leastRise)
 	followsClock := burstEndsAt > 0 && atUsualRate.steady && atUsualRate.slope > 2*inBurst.slope
@@ -67,16 +73,20 @@ func (g leakJudge) growthOf(run podRun, c course, kind LeakKind) (_ growth, know
 	}
 	floors := c.floors(blocksOfTenSeconds)
 	earlier, later := floors.between(0, repeatsAt+1), floors.between(repeatsAt+1, math.Inf(1))
-	if !known || !kind.IsMemory() || len(earlier.at) == 0 || len(later.at) == 0 {
-		return growth{trend: whole, followsClock: followsClock}, known
+	if len(earlier.at) == 0 || len(later.at) == 0 {
+		return growth{trend: whole, followsClock: followsClock}, true
 	}
 	if burst := c.between(0, burstEndsAt); !followsClock && len(burst.at) > 1 { // the burst may have ended steeply
 		pace.slope = min(pace.slope, (slices.Max(burst.values)-burst.values[0])/max(burst.span(), 1))
 	}
 	hits := later.at[len(later.at)-1] - earlier.at[len(earlier.at)-1]
 	added := max(slices.Max(later.values)-slices.Max(earlier.values), 0)
+	isReused := added/hits < 0.8*pace.slope
+	mayStillStop := isReused && len(run) == len(g.beforeRepeat(run))+1
+	if mayStillStop {
+		rules.wasted /= 2
+	}
 	kept := trend{slope: added / hits, noise: max(rules.wasted*pace.slope, rules.leastRise/hits), steady: true}
-	isReused := kept.slope < 0.8*pace.slope
 	scatter := pace.noise * paceHits / 2 // a trend is that of the later half
 	switch {
 	case isReused && pace.slope*hits-added > scatter:
@@ -84,5 +94,5 @@ func (g leakJudge) growthOf(run podRun, c course, kind LeakKind) (_ growth, know
 	case !whole.steady && kept.slope > 2*kept.noise: // memory that grows in steps has added as much again too
 		whole = trend{slope: max(whole.slope, pace.slope), noise: kept.noise, steady: true}
 	}
-	return growth{trend: whole, isRepeated: true, isReused: isReused}, true
+	return growth{trend: whole, isRepeated: true, isReused: isReused, mayStillStop: mayStillStop}, true
 }

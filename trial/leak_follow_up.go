@@ -22,8 +22,6 @@ const (
 	burstTrial, usualTrial, leakTrial = 45 * time.Second, 90 * time.Second, 70 * time.Second
 	// longestBurst limits the time in which a Pod gets more hits to lift its growth out of the noise, or fill a cache.
 	longestBurst = 6 * time.Minute
-	// longestRepeat limits the last part of the experiment at the usual rate.
-	longestRepeat = 4 * time.Minute
 	// The first burst and the usual rate after it may fill roomForBurst of the room, and the repeat roomForRepeat.
 	roomForBurst, roomForRepeat = 0.55, 0.2
 	// DumpAfter is the age at which a Go program is made to list its goroutines, which ends that program.
@@ -151,10 +149,11 @@ func (g leakJudge) nextOfExperiment(run podRun, lasts float64) (Step, bool) {
 		fits := roomForRepeat * lasts / (burstTrial.Hours() * g.hitsPerHour(run))
 		speedup = min(g.answeredSpeedup(burst), g.mostSpeedup(run.last()), fits)
 	}
-	if speedup >= 2 {
-		return g.onSamePods(run, speedup, burstTrial, question+"The same burst again"), left == 0
+	repeats := len(run) - len(g.beforeRepeat(run))
+	if speedup >= 2 && repeats == 0 { // a longer burst than the first would make a cache larger
+		return g.onSamePods(run, speedup, burstTrial, question+"The same burst again"), true
 	}
-	return g.onSamePods(run, 1, usualTrial, question+"A cache would have stopped growing by now"), -left < longestRepeat
+	return g.onSamePods(run, 1, usualTrial, question+"A cache would have stopped growing by now"), repeats < 2
 }
 
 // onSamePods returns a trial that continues the run, at this factor on the soak's rate.

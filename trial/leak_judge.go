@@ -206,9 +206,7 @@ func (g leakJudge) hasSeenEnough(run podRun, w watched) bool {
 	case !w.Kind.IsMemory():
 		return w.took >= leastWatch && (ranOut || !g.needsMoreHits(run))
 	}
-	// At the usual rate, a cache that frees its entries late may go on growing for a while, though more slowly.
-	mayStillStop := w.growth.isReused && !g.isFaster(run[0].Step) && w.took < g.repeatsAfter()+longestRepeat
-	return w.growth.isRepeated && !mayStillStop
+	return w.growth.isRepeated && !w.growth.mayStillStop
 }
 
 // watchOne returns how one thing has grown in the run, beyond its growth in the run of the version before, which may

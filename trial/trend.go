@@ -52,7 +52,10 @@ func (c course) trend(leastRise float64) (_ trend, known bool) {
 	}
 	middle, _ := slices.BinarySearch(floors.at, (c.at[0]+floors.at[n-1])/2)
 	late := c.trendFrom(floors, max(min(middle, n-leastReadings), 1), leastRise)
-	if whole := c.trendFrom(floors, 0, leastRise); whole.steady && !late.steady && late.slope >= 0.7*whole.slope {
+	if late.steady || late.slope <= 0 {
+		return late, true
+	}
+	if whole := c.trendFrom(floors, 0, leastRise); whole.steady && late.slope >= 0.7*whole.slope {
 		return whole, true
 	}
 	return late, true
@@ -155,7 +158,8 @@ func median(x []float64) float64 {
 	if len(x) == 0 {
 		return 0
 	}
-	s := slices.Sorted(slices.Values(x))
+	s := slices.Clone(x)
+	slices.Sort(s)
 	return (s[(len(s)-1)/2] + s[len(s)/2]) / 2
 }
 
@@ -165,7 +169,7 @@ func median(x []float64) float64 {
 //
 // P. K. Sen, JASA 63 (1968), p. 1379, https://doi.org/10.1080/01621459.1968.10480934
 func theilSen(t, y []float64) float64 {
-	var slopes []float64
+	slopes := make([]float64, 0, len(t)*len(t)/2)
 	for i := range t {
 		for j := i + 1; j < len(t); j++ {
 			if t[j] != t[i] {

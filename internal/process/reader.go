@@ -175,6 +175,7 @@ func (p *process) read(executable string, limit scenarios.Bytes) {
 		starting = p.readJVM(&seen, maps)
 	case strings.Contains(maps, "/libcoreclr.so"), strings.Contains(maps, "/memfd:doublemapper"): // a single file has only the second
 		seen.Kind, seen.Config = runtimes.DotNet, p.runtimeConfig(executable, seen.Command)
+		p.language = trial.DotNet
 	case nodeExecutable.MatchString(name) && !launcher.MatchString(content(p.dir+"/cmdline")):
 		command, known := nodeCommand(p.dir)
 		seen.Kind = runtimes.Node
@@ -189,6 +190,8 @@ func (p *process) read(executable string, limit scenarios.Bytes) {
 		seen.Kind = runtimes.Go
 	case strings.HasPrefix(name, "python"), strings.Contains(maps, "/libpython"):
 		p.language = "Python"
+	case strings.HasPrefix(name, "ruby"), strings.Contains(maps, "/libruby"):
+		p.language = trial.Ruby
 	}
 	p.recognised = seen.Kind != runtimes.Other
 	p.runtime, p.settled = nil, p.recognised && !starting

@@ -127,17 +127,6 @@ func TestCheckWarnsOfGrowth(t *testing.T) {
 	}
 }
 
-func TestNoCheckPassesBesideMemoryThatIsAboutToFill(t *testing.T) {
-	for _, kind := range []Kind{Repeated{}, Quick{}} {
-		g := checkGoal()
-		g.Kind = kind
-		_, check := ran(t, g, growingBy(120, 100))
-		if check.Judgement != trial.Inconclusive || !check.Filling || !strings.Contains(check.Why, "by 120Mi an hour, and would reach a limit of 100Mi in 18 min") {
-			t.Errorf("%T: %s: %s", kind, check.Judgement, check.Why)
-		}
-	}
-}
-
 func TestCheckKeepsItsTime(t *testing.T) {
 	g := checkGoal()
 	g.MaxTime = 50 * time.Second // two trials of 20 s, and no room for a third

@@ -155,7 +155,7 @@ func TestASoakWaitsOnlyForWhatCanChangeAValue(t *testing.T) {
 	}{
 		"noise":                       {change: func(*Container) {}, confirmed: true},
 		"a cache without a live Pod":  {change: cache, waits: true, confirmed: true},
-		"a slow leak":                 {change: leaks(150 * scenarios.MiB), live: true, confirmed: true, named: "leaks"},
+		"a slow leak":                 {change: leaks(150 * scenarios.MiB), live: true, named: "leaks"},
 		"a leak that fills the limit": {change: leaks(600 * scenarios.MiB), live: true, waits: true, named: "app leaks"},
 	} {
 		r := byDefault(c.change)

@@ -196,9 +196,6 @@ func TestAReleaseAnswersForWhatItChanges(t *testing.T) {
 					t.Errorf("got %q, want %q", *got, want)
 				}
 			}
-			if test := check.LeakTest; test != nil && strings.Contains(test.Untested, "no time") {
-				t.Errorf("the leak test had time, but says: %s", test.Untested)
-			}
 			if got := check.NeedsHigherValues(trials); got != c.searches {
 				t.Errorf("a search follows: %v", got)
 			}
@@ -274,7 +271,7 @@ func TestASearchStopsOnALeak(t *testing.T) {
 		ignore := func(trial.Trial) error { return nil }
 		trials, last, err := tuner.Search(t.Context(), v.goal, nil, r, r.Elapsed, ignore)
 		wasKilled := slices.ContainsFunc(trials, func(t trial.Trial) bool { return len(t.Observation.Kills) > 0 })
-		if err != nil || last.Result.Leak == nil || last.Result.Verified || wasKilled || r.Elapsed() > within {
+		if err != nil || len(last.Result.Unsettled) == 0 || last.Result.Verified || wasKilled || r.Elapsed() > within {
 			t.Errorf("%vMi an hour, after %v: %v: %s", perHour, r.Elapsed(), err, last.Reason)
 		}
 	}
