@@ -28,6 +28,8 @@ type set struct {
 	files []string
 	cgo   bool
 	tags  string
+	// linkerFlags are added to those that strip the program.
+	linkerFlags string
 }
 
 const binaries = "test/kube/binaries"
@@ -38,6 +40,9 @@ var sets = map[string]set{
 		packages: map[string]string{"hyperkube": "."},
 		links: map[string]string{"etcd": "hyperkube", "kube-apiserver": "hyperkube", "kube-controller-manager": "hyperkube",
 			"kube-scheduler": "hyperkube", "kube-proxy": "hyperkube", "kubelet": "hyperkube", "kubectl": "hyperkube"},
+		// Helm compares a chart's kubeVersion with the version that the API server reports.
+		linkerFlags: "-X k8s.io/component-base/version.gitVersion=v1.38.0 " +
+			"-X k8s.io/component-base/version.gitMajor=1 -X k8s.io/component-base/version.gitMinor=38",
 	},
 	"containerd": {packages: map[string]string{
 		"containerd":              "github.com/containerd/containerd/v2/cmd/containerd",
@@ -123,7 +128,7 @@ func findPrograms(repository string, names []string) (folders map[string]string,
 		}
 		folders[name] = filepath.Join(cache, name+"-"+key)
 	}
-	if version, required := condaVersion(); version != "" && (required || exists(condaFolder(cache, version))) {
+	if version := condaVersion(); version != "" {
 		folders["kubernetes"] = condaFolder(cache, version)
 	}
 	for _, name := range names {
@@ -161,15 +166,11 @@ func build(ctx context.Context, repository string, names []string) error {
 		return err
 	}
 	for _, name := range missing {
-		if version, required := condaVersion(); name == "kubernetes" && version != "" {
-			err := installKubernetes(ctx, version, condaFolder(cache, version))
-			if err == nil {
-				continue
-			}
-			if required {
+		if version := condaVersion(); name == "kubernetes" && version != "" {
+			if err := installKubernetes(ctx, version, folders[name]); err != nil {
 				return err
 			}
-			fmt.Fprintln(os.Stderr, "Kubernetes is built from its Go module:", err)
+			continue
 		}
 		fmt.Fprintln(os.Stderr, "building", name, "(kept in "+folders[name]+")")
 		if err := sets[name].build(ctx, filepath.Join(repository, binaries, name), folders[name]); err != nil {
@@ -242,7 +243,8 @@ func (s set) build(ctx context.Context, from, to string) error {
 }
 
 func (s set) compile(ctx context.Context, from, to, source string) error {
-	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags=-s -w", "-tags="+s.tags, "-o", to, source)
+	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags=-s -w "+s.linkerFlags, "-tags="+s.tags,
+		"-o", to, source)
 	cgo := "CGO_ENABLED=0"
 	if s.cgo {
 		cgo = "CGO_ENABLED=1"

@@ -10,24 +10,11 @@ import (
 	"path/filepath"
 )
 
-// The versions that conda-forge has built. To install them takes a minute; to compile Kubernetes takes 5 to 20.
-const (
-	condaKubernetes = "1.34.3"
-	condaEtcd       = "3.4.16"
-)
+// condaEtcd is the version of etcd that conda-forge has built.
+const condaEtcd = "3.4.16"
 
-// condaVersion is the Kubernetes to take from conda-forge, or "" for the one of binaries/kubernetes. PLIMSOLL_KUBERNETES is "source"
-// or a version, which is then required.
-func condaVersion() (version string, required bool) {
-	switch asked := os.Getenv("PLIMSOLL_KUBERNETES"); asked {
-	case "":
-		return condaKubernetes, false
-	case "source":
-		return "", false
-	default:
-		return asked, true
-	}
-}
+// condaVersion returns the older Kubernetes to take from conda-forge, or "" for the one of binaries/kubernetes.
+func condaVersion() string { return os.Getenv("PLIMSOLL_KUBERNETES") }
 
 func condaFolder(cache, version string) string { return filepath.Join(cache, "kubernetes-"+version) }
 

@@ -1,7 +1,7 @@
 // Command cluster builds, starts and ends a real single-node Kubernetes on this machine: etcd, kube-apiserver, controller manager,
 // scheduler, kubelet, kube-proxy, containerd, runc, metrics-server, the VPA and an adapter of custom metrics. Each is built from its
-// Go module at a released version. With micromamba, Kubernetes and etcd come built from conda-forge; PLIMSOLL_KUBERNETES chooses
-// another version there, or "source". The VPA, KEDA and network policies are built and started when a test asks for them.
+// Go module at a released version. PLIMSOLL_KUBERNETES takes an older Kubernetes from conda-forge instead, with
+// micromamba. The VPA, KEDA and network policies are built and started when a test asks for them.
 //
 //	cluster build [SET...]    builds what every cluster needs, or these folders of test/kube/binaries, unless it is in the cache
 //	cluster up   [-name N]    starts one that stays until `cluster down`, and says how to use it
