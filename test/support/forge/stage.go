@@ -33,6 +33,7 @@ const Skipped = "the job is skipped"
 type workflow struct {
 	// Name is also that of the job that tests.
 	Name string
+	Env  map[string]string
 	Jobs map[string]struct {
 		If    string
 		Env   map[string]string
@@ -186,7 +187,7 @@ func (r Runner) gitHubScript(t *testing.T, w workflow) string {
 	script := exports(map[string]string{
 		"GITHUB_SHA": r.Commit, "GITHUB_RUN_ATTEMPT": "1", "GITHUB_EVENT_PATH": r.writeEvent(t),
 		"RUNNER_TEMP": t.TempDir(), "GITHUB_STEP_SUMMARY": t.TempDir() + "/summary",
-	}) + "status=0\n" + expanded(job.Env)
+	}) + "status=0\n" + expanded(w.Env) + expanded(job.Env)
 	var last string
 	for _, s := range job.Steps {
 		key := shell.Quote(known.expand(t, s.With["key"]))
