@@ -6,8 +6,8 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// cases are the sixty pull requests of the proof. The name of each begins with its service.
-var cases = slices.Concat(ordinaryCases, leakCases, reportedCases, largeCases)
+// cases are the pull requests of the proof. The name of each begins with its service.
+var cases = slices.Concat(ordinaryCases, leakCases, runtimeCases, expiringCases(), reportedCases, largeCases)
 
 // ordinaryCases are changes of our own invention, with at least one of each kind.
 var ordinaryCases = []pullRequest{
@@ -17,8 +17,6 @@ var ordinaryCases = []pullRequest{
 	// Both versions allow a heap that is larger than the limit, and use little of it.
 	{name: "fastify-same-large-heap", kind: unchanged, before: version{options: "--max-old-space-size=2048"}},
 
-	{name: "java-cache", kind: harmless, after: version{release: "cache"}},
-	{name: "gohtml-views", kind: harmless, after: version{release: "views"}, deployed: true},
 	{name: "fastapi-third-worker", kind: harmless, before: version{options: "2"}, after: version{options: "3"}},
 	{name: "tomcat-export", kind: harmless, after: version{release: "export"}},
 
@@ -29,10 +27,6 @@ var ordinaryCases = []pullRequest{
 	{
 		name: "fastapi-sessions-busy", kind: leak, after: version{release: "sessions"}, neighbour: true,
 		truth: truth{of: trial.MemoryLeak, perHour: 100},
-	},
-	{
-		name: "gohtml-listener", kind: leak, after: version{release: "listener"}, deployed: true,
-		truth: truth{of: trial.MemoryLeak, perHour: 600, where: `goroutines that main\.`},
 	},
 	{name: "go-kill", kind: tooLarge, after: version{release: "kill"}, says: `killed`},
 	{name: "tomcat-maker", kind: onlyErrors, after: version{release: "maker"}, deployed: true, says: `error|500`},

@@ -13,13 +13,10 @@ const inDebug = `in (createDebug|init) \((debug/src/|bundle\.js)`
 // known while the judge of leaks was written. services/README.md has the reports.
 var leakCases = []pullRequest{
 	{name: "express-5", kind: harmless, after: version{module: "express@5.1.0"}},
-	{name: "express-lru", kind: harmless, after: version{release: "lru"}},
 	{name: "express-lru-30min", kind: harmless, before: version{memory: "256Mi"}, after: version{release: "lru-30min"}},
-	{name: "express-ttl", kind: harmless, after: version{release: "ttl"}},
 	{name: "express-same-lru", kind: unchanged, before: version{release: "lru"}},
 	{name: "go-memlimit", kind: harmless, before: version{memory: "448Mi"}, after: version{release: "memlimit"}},
 	{name: "go-same-large-heap", kind: unchanged, before: version{release: "large-heap", memory: "320Mi"}},
-	{name: "python-ttl", kind: harmless, after: version{release: "ttl", module: "cachetools==7.2.1"}},
 	{
 		name: "python-recycled", kind: harmless, before: version{options: recycled, memory: "256Mi"},
 		after: version{release: "leak-2gi"},
@@ -48,7 +45,6 @@ var leakCases = []pullRequest{
 		name: "gootel-upgrade", kind: leak, before: version{runtime: "0.45.0"}, after: version{runtime: "0.51.0"},
 		truth: truth{of: trial.MemoryLeak, perHour: 75, where: `opentelemetry`},
 	},
-	leakIn("nodejs-file", "file", truth{of: trial.DescriptorLeak, perHour: 180_000, where: `files in /etc`}),
 	leakIn("nodejs-connection", "connection", truth{of: trial.ConnectionLeak, perHour: 450, where: `to db:3306`}),
 	leakIn("go-leak-30mi", "leak-30mi", truth{of: trial.MemoryLeak, perHour: 30}),
 	leakIn("go-transport", "transport", truth{of: trial.ConnectionLeak, perHour: 180_000, where: `127\.0\.0\.1:8080`}),

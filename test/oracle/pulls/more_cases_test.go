@@ -1,6 +1,8 @@
 package pulls
 
-// moreCases run only if -cases names them. They vary what the sixty cases cover, and help to try a change of one rule.
+import "github.com/plimsoll/plimsoll/trial"
+
+// moreCases run only if -cases names them. They vary what the proof covers, and help to try a change of one rule.
 var moreCases = []pullRequest{
 	{name: "nodejs-same-256mi", kind: unchanged, before: version{memory: "128Mi", limit: "256Mi"}, deployed: true},
 	{name: "python-same", kind: unchanged},
@@ -43,4 +45,14 @@ var moreCases = []pullRequest{
 	{name: "go-cpu-130", kind: fits, after: version{release: "cpu-130"}, says: `CPU.*%|%.*CPU`},
 	{name: "python-slow", kind: fits, after: version{release: "slow"}, says: `times as long`},
 	{name: "tomcat-pricing", kind: fits, after: version{release: "pricing"}, says: `times as long`},
+
+	{name: "java-cache", kind: harmless, after: version{release: "cache"}},
+	{name: "gohtml-views", kind: harmless, after: version{release: "views"}, deployed: true},
+	{name: "express-lru", kind: harmless, after: version{release: "lru"}},
+	{name: "python-ttl", kind: harmless, after: version{release: "ttl", module: "cachetools==7.2.1"}},
+	leakIn("nodejs-file", "file", truth{of: trial.DescriptorLeak, perHour: 180_000, where: `files in /etc`}),
+	{
+		name: "gohtml-listener", kind: leak, after: version{release: "listener"}, deployed: true,
+		truth: truth{of: trial.MemoryLeak, perHour: 600, where: `goroutines that main\.`},
+	},
 }

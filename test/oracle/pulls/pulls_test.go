@@ -21,7 +21,7 @@ import (
 
 var (
 	state = flag.String("state", "", "folder for the results; a case that has one there is not run again")
-	names = flag.String("cases", "", "cases, separated by commas; the sixty of the proof if empty")
+	names = flag.String("cases", "", "cases, separated by commas; all of the proof if empty")
 )
 
 var shared kube.Shared

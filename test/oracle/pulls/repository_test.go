@@ -77,7 +77,7 @@ func (run proof) writeService(t *testing.T, p pullRequest, dir string, v version
 	released := run.images[s.imageKey(before)]
 	writeFile(t, filepath.Join(dir, "k8s/stock.yaml"), s.manifests(t, v, released))
 	writeFile(t, filepath.Join(dir, "Dockerfile"), "FROM "+run.images[s.imageKey(v)]+"\n")
-	writeFile(t, filepath.Join(dir, "stock.plimsoll.yaml"), readFile(t, "testdata/stock.plimsoll.yaml"))
+	writeFile(t, filepath.Join(dir, "stock.plimsoll.yaml"), s.scenarioFile(t))
 }
 
 // commitAll commits all files of a folder, and returns the commit.

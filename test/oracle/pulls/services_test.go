@@ -2,6 +2,7 @@ package pulls
 
 import (
 	"cmp"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -16,6 +17,8 @@ type service struct {
 	// optionsVariable is the variable from which the runtime reads its options.
 	optionsVariable string
 	hasDatabase     bool
+	// rate is the number of HTTP requests a second. It is 50 if it is 0.
+	rate int
 }
 
 var services = []service{
@@ -35,6 +38,9 @@ var services = []service{
 		name: "tomcat", usual: version{cpu: "150m", memory: "192Mi", options: "-XX:MaxRAMPercentage=50"},
 		optionsVariable: "JAVA_TOOL_OPTIONS",
 	},
+	{name: "nextjs", usual: version{cpu: "400m", memory: "384Mi"}, rate: 10},
+	{name: "ruby", usual: version{cpu: "200m", memory: "384Mi"}},
+	{name: "dotnet", usual: version{cpu: "200m", memory: "384Mi"}},
 }
 
 // version is what a branch says of a service. An empty field changes nothing.
@@ -141,6 +147,12 @@ func (s service) manifests(t *testing.T, v version, image string) string {
 		"Image": image, "Folder": s.folder(), "Release": v.release, "Env": env,
 		"CPU": v.cpu, "Memory": v.memory, "Limit": v.limit, "ReadOnly": v.readOnly,
 	})
+}
+
+// scenarioFile returns the scenario file of the service.
+func (s service) scenarioFile(t *testing.T) string {
+	text := readFile(t, "testdata/stock.plimsoll.yaml")
+	return strings.ReplaceAll(text, "50/s", fmt.Sprintf("%d/s", cmp.Or(s.rate, 50)))
 }
 
 // databaseManifests returns a MariaDB with 500 products, behind the Service db.

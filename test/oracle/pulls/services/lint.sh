@@ -30,3 +30,13 @@ fi
 if installs $services/tomcat/install.sh; then
   javac -Xlint:all -Werror -cp '.cache/oracle/stock-tomcat/lib/*' -d $work $services/tomcat/Shop.java
 fi
+if has rubocop rubocop; then
+  rubocop --lint --disable-pending-cops --format quiet $services/ruby/config.ru
+fi
+# These two check their types as they compile, and .NET takes each warning for an error.
+if has npm npm; then
+  $services/nextjs/install.sh
+fi
+if installs test/oracle/services/conda-install.sh .cache/oracle/dotnet-sdk dotnet-sdk=10 dotnet-aspnetcore=10; then
+  $services/dotnet/install.sh
+fi

@@ -33,7 +33,9 @@ function caching(options) {
 const features = {
   lru: () => caching({ max: 30_000 }),
   "lru-30min": () => caching({ max: 90_000 }),
-  ttl: () => caching({ ttl: 60_000, ttlAutopurge: true }),
+  "ttl-60": () => caching({ ttl: 60_000, ttlAutopurge: true }),
+  "ttl-300": () => caching({ ttl: 300_000, ttlAutopurge: true }),
+  "ttl-600": () => caching({ ttl: 600_000, ttlAutopurge: true }),
   debug() {
     // @ts-expect-error: the package has no types, and the bundle has to contain it.
     const createDebug = require("debug");

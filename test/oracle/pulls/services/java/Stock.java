@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -46,6 +47,10 @@ final class Stock {
     private final List<byte[]> audit = new ArrayList<>();
     private final Map<UUID, byte[]> cache = new LinkedHashMap<>();
     private final Reported reported = new Reported();
+    /** This is null unless the release has a cache whose entries expire. */
+    private final Offers offers = RELEASE.startsWith("ttl-")
+            ? new Offers(Duration.ofSeconds(Long.parseLong(RELEASE.substring("ttl-".length()))))
+            : null;
 
     private static byte[] filled(int size) {
         byte[] bytes = new byte[size];
@@ -74,6 +79,9 @@ final class Stock {
     private synchronized void remember() {
         if (LEAKED_BYTES.containsKey(RELEASE)) {
             audit.add(filled(LEAKED_BYTES.get(RELEASE)));
+        }
+        if (offers != null) {
+            offers.add();
         }
         if (RELEASE.equals("cache")) {
             cache.put(UUID.randomUUID(), filled(CACHE_ENTRY_BYTES));

@@ -1,0 +1,3 @@
+#!/bin/sh
+own=/.cache/oracle/stock-dotnet
+exec $own/dotnet $own/app/Stock.dll
