@@ -12,6 +12,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"os"
 	"slices"
 	"strconv"
 	"time"
@@ -31,6 +32,8 @@ type Answer struct {
 	Got string `json:"got"`
 	// Replied is false if no valid reply came: the service ended, or was not reached.
 	Replied bool `json:"replied"`
+	// IsEndless is true if a reply without a length had not ended when the time was up.
+	IsEndless bool `json:"endless,omitempty"`
 	// Status of HTTP or gRPC; 0 without a reply.
 	Status int `json:"status"`
 	// BodyBytes is the size of the reply's body, unpacked.
@@ -223,6 +226,7 @@ func (s *single) send(ctx context.Context, kind *hitKind, v values) (a Answer, r
 	_ = reply.Body.Close() // nothing more is read
 	if err != nil {
 		a.Got = s.onReply.describeError(secrets(), kind.name, whyNoEnd(err, time.Since(began), reply))
+		a.IsEndless = os.IsTimeout(err) && reply.ContentLength < 0
 		return a, nil, nil
 	}
 	trail.keepCookies(reply)

@@ -135,7 +135,12 @@ func commentTable(r Run) document.Table {
 	}
 	for _, d := range shownInComment(r, all) {
 		before, after := d.Means()
-		change := strings.Replace(strings.TrimSuffix(differenceChange(d), " worse"), "~", "within the noise", 1)
+		change := "within the noise"
+		if d.Worse {
+			change = signedSize(d)
+		} else if d.Better {
+			change = differenceChange(d)
+		}
 		add(rowName(r, d.Figure), before, after, change)
 	}
 	return t
@@ -172,7 +177,10 @@ func rowName(r Run, f baseline.Figure) string {
 	if len(r.Goal.Before) == 1 {
 		f.Container = ""
 	}
-	return strings.Replace(f.Name(), baseline.WorkingSet, "memory", 1)
+	if f.Metric == baseline.WorkingSet {
+		f.Metric = "memory"
+	}
+	return f.Name()
 }
 
 // firstWords returns text in one line, without its last full stop, and cut after so many words.

@@ -3,7 +3,6 @@ package reports
 import (
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
@@ -53,22 +52,25 @@ func pText(p float64) string {
 
 // differenceChange is "~" for a change that is not proven.
 func differenceChange(d baseline.Difference) string {
-	if !d.Worse && !d.Better {
-		return "~"
+	switch {
+	case d.Worse:
+		return signedSize(d) + " worse"
+	case d.Better:
+		return signedSize(d) + " better"
 	}
-	sign, word := "+", "better"
+	return "~"
+}
+
+// signedSize returns the size of a change, such as "+18%". A lower bound needs neither a sign nor a second bound.
+func signedSize(d baseline.Difference) string {
+	sign := "+"
 	if d.Change < 0 {
 		sign = "−"
 	}
-	if d.Worse {
-		word = "worse"
-	}
-	size := d.Size(d.Change)
-	if strings.HasPrefix(size, ">") { // a lower bound needs neither a sign nor a second bound
-		return size + " " + word
-	}
-	if d.AtLeast {
+	if d.IsHuge(d.Change) {
+		sign = ""
+	} else if d.AtLeast {
 		sign = "≥ " + sign
 	}
-	return sign + size + " " + word
+	return sign + d.Size(d.Change)
 }

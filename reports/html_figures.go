@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
@@ -271,6 +270,8 @@ type replicaFigure struct {
 	name   string
 	values []*float64
 	print  func(float64) string
+	// isRatio is true for throttling.
+	isRatio bool
 }
 
 // replicaFigures is empty for a single replica.
@@ -279,7 +280,7 @@ func replicaFigures(t trial.Trial) []replicaFigure {
 	o := t.Observation
 	if o.Load != nil && len(o.Load.Replicas) > 1 {
 		hits := lists.Map(o.Load.Replicas, func(n int64) *float64 { return new(float64(n)) })
-		all = append(all, replicaFigure{"requests answered", hits, units.Number})
+		all = append(all, replicaFigure{"requests answered", hits, units.Number, false})
 	}
 	for _, c := range t.Step.Settings {
 		var cpu, throttled, memories []*float64
@@ -292,11 +293,12 @@ func replicaFigures(t trial.Trial) []replicaFigure {
 		if len(cpu) < 2 {
 			continue
 		}
-		all = append(all, replicaFigure{clean(c.Container) + " CPU", cpu, units.Cores})
+		all = append(all, replicaFigure{clean(c.Container) + " CPU", cpu, units.Cores, false})
 		if c.CPULimit > 0 {
-			all = append(all, replicaFigure{clean(c.Container) + " throttled", throttled, units.Percent})
+			all = append(all, replicaFigure{clean(c.Container) + " throttled", throttled, units.Percent, true})
 		}
-		all = append(all, replicaFigure{clean(c.Container) + " working set", memories, func(b float64) string { return units.Memory(scenarios.Bytes(b)) }})
+		bytes := func(b float64) string { return units.Memory(scenarios.Bytes(b)) }
+		all = append(all, replicaFigure{clean(c.Container) + " working set", memories, bytes, false})
 	}
 	return all
 }
@@ -317,7 +319,7 @@ func newSkewData(t trial.Trial) skewData {
 	d := skewData{Replicas: []int{}, Figures: []skewFigure{}}
 	for _, f := range replicaFigures(t) {
 		mean, ok := f.mean()
-		if !ok || strings.HasSuffix(f.name, " throttled") {
+		if !ok || f.isRatio {
 			continue
 		}
 		figure := skewFigure{Name: f.name}

@@ -21,7 +21,7 @@ func ProposalsTitle(all []trial.Proposal) string {
 	for _, p := range all {
 		switch {
 		case !p.RemovesRisk():
-		case slices.ContainsFunc(p.Risks, func(risk string) bool { return strings.Contains(risk, "OOM-killed") }):
+		case p.WasOOMKilled, !p.LastKill.IsZero(): // an older scan has only the time
 			killed = append(killed, p.Name)
 		default:
 			atRisk = append(atRisk, p.Name)

@@ -12,8 +12,6 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-const keptByHPA = "that the HPA will keep"
-
 // saving is nil if nothing is recommended.
 func saving(r Run) *savingField {
 	result, _ := r.ended()
@@ -29,10 +27,8 @@ func savingOfOne(r Run) *savingField {
 	before := policy.Scheduled(r.Goal.Reserved, r.Goal.Before)
 	after := policy.Scheduled(r.Goal.Reserved, result.Settings)
 	s := save(before, after, *cmp.Or(result.Kept, &trial.KeptPods{Before: pods, After: pods}), pricesOf(r.Goal))
-	if result.Launch != nil {
-		s.Text = strings.Replace(s.Text, keptByHPA, "that the launch needs", 1)
-	}
-	s.all, s.Text = s.Text, strings.TrimSpace(s.Text+" "+dearerBecause(r, s))
+	s.all = s.sentence(pricesOf(r.Goal), result.Launch != nil)
+	s.Text = strings.TrimSpace(s.all + " " + dearerBecause(r, s))
 	return &s
 }
 
@@ -142,6 +138,8 @@ type savingField struct {
 
 	// all is Text without the reason for a higher price.
 	all string
+	// uncompared names the resources that have a request or a limit only before or only now.
+	uncompared []string
 }
 
 // reserved is the sum of the requests of all replicas. null: not known.
@@ -163,7 +161,6 @@ type reserved struct {
 // 40 replicas of 1000m and 1Gi at $17 and $2.50 are 40 cores and 40 GiB for $780. Nodes of 3900m hold 3 each: 14 nodes.
 func save(before, after trial.Settings, pods trial.KeptPods, p scenarios.Prices) savingField {
 	s := savingField{Replicas: pods.After, ReplicasBefore: pods.Before}
-	var changes, missing []string
 	for _, r := range []trial.Resource{trial.CPU, trial.Memory} {
 		var was, is int64
 		known := true
@@ -171,7 +168,8 @@ func save(before, after trial.Settings, pods trial.KeptPods, p scenarios.Prices)
 			l := trial.Limit{Container: c.Container, Resource: r}
 			a, b := setAside(before, l), setAside(after, l)
 			if (a == 0) != (b == 0) && c.Container != "" {
-				known, missing = false, append(missing, l.Resource.Name()+" of "+c.Container)
+				known = false
+				s.uncompared = append(s.uncompared, l.Resource.Name()+" of "+c.Container)
 			}
 			was, is = was+a*int64(pods.Before), is+b*int64(pods.After)
 		}
@@ -179,32 +177,43 @@ func save(before, after trial.Settings, pods trial.KeptPods, p scenarios.Prices)
 		case !known || was == 0:
 		case r == trial.CPU:
 			s.Before.CPU, s.After.CPU = new(scenarios.MilliCPU(was)), new(scenarios.MilliCPU(is))
-			changes = changed(changes, was, is, func(m int64) string { return millicores(scenarios.MilliCPU(m)) })
 		default:
 			s.Before.Memory, s.After.Memory = new(scenarios.Bytes(was)), new(scenarios.Bytes(is))
-			changes = changed(changes, was, is, func(b int64) string { return units.Memory(scenarios.Bytes(b)) })
 		}
 	}
 	s.Before.count(pods.Before, p)
 	s.After.count(pods.After, p)
-	if s.Before.CPU != nil || s.Before.Memory != nil {
-		change := cmp.Or(strings.Join(changes, ", "), "reserves as much as before")
-		for _, verb := range []string{"saves", "reserves"} {
-			if strings.Count(change, verb) == 2 {
-				change = strings.Replace(change, ", "+verb, " and", 1)
-			}
-		}
-		over := units.Count(pods.After, "replica")
-		if pods.Before != pods.After {
-			over = fmt.Sprintf("the %s %s instead of %d", over, keptByHPA, pods.Before)
-		}
-		s.Text = "In requests, this " + change + " over " + over + s.priceText(p) + s.nodesText() + "."
-	}
-	if len(missing) > 0 {
-		s.Text += fmt.Sprintf(" Not compared: %s, because no request or limit was set.", strings.Join(missing, ", "))
-	}
-	s.Text = strings.TrimSpace(s.Text)
 	return s
+}
+
+// sentence says what the new requests save or add over all replicas.
+func (s savingField) sentence(p scenarios.Prices, isLaunch bool) (text string) {
+	over := units.Count(s.Replicas, "replica")
+	if s.ReplicasBefore != s.Replicas && isLaunch {
+		over = fmt.Sprintf("the %s that the launch needs instead of %d", over, s.ReplicasBefore)
+	} else if s.ReplicasBefore != s.Replicas {
+		over = fmt.Sprintf("the %s that the HPA will keep instead of %d", over, s.ReplicasBefore)
+	}
+	if s.Before.CPU != nil || s.Before.Memory != nil {
+		text = "In requests, this " + s.change() + " over " + over + s.priceText(p) + s.nodesText() + "."
+	}
+	if len(s.uncompared) > 0 {
+		text += fmt.Sprintf(" Not compared: %s, because no request or limit was set.", strings.Join(s.uncompared, ", "))
+	}
+	return strings.TrimSpace(text)
+}
+
+// change returns a clause such as "saves 2 cores of 4 and 1Gi of 2Gi".
+func (s savingField) change() string {
+	cpuVerb, cpu := changed(s.Before.CPU, s.After.CPU, millicores)
+	memoryVerb, memory := changed(s.Before.Memory, s.After.Memory, units.Memory)
+	switch {
+	case cpu == "" || memory == "":
+		return cmp.Or(cpuVerb+cpu+memoryVerb+memory, "reserves as much as before")
+	case cpuVerb == memoryVerb:
+		return cpuVerb + cpu + " and " + memory
+	}
+	return cpuVerb + cpu + ", " + memoryVerb + memory
 }
 
 // setAside is the request, or else the limit; 0: neither is set.
@@ -224,14 +233,15 @@ func (x *reserved) count(replicas int, p scenarios.Prices) {
 }
 
 // changed adds "saves 500m of 1000m", "reserves 2Gi instead of 1Gi", or nothing.
-func changed(changes []string, was, is int64, text func(int64) string) []string {
+// changed returns the verb and the amounts of a change. Both are empty if the amount stays, or is not known.
+func changed[T ~int64](was, is *T, text func(T) string) (verb, amounts string) {
 	switch {
-	case was > is:
-		return append(changes, fmt.Sprintf("saves %s of %s", text(was-is), text(was)))
-	case was < is:
-		return append(changes, fmt.Sprintf("reserves %s instead of %s", text(is), text(was)))
+	case was == nil || *was == *is:
+		return "", ""
+	case *was > *is:
+		return "saves ", text(*was-*is) + " of " + text(*was)
 	}
-	return changes
+	return "reserves ", text(*is) + " instead of " + text(*was)
 }
 
 // priceText is empty if the difference is zero or not known.

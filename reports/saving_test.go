@@ -113,7 +113,7 @@ func TestSaveText(t *testing.T) {
 		{"larger than a node", pod(8000, gib), pod(500, gib), 1, scenarios.Prices{NodeCPU: 4000, NodeMemory: 4 * gib, NodePods: 10},
 			"In requests, this saves 7500m of 8000m over 1 replica."},
 	} {
-		if got := save(c.before, c.after, trial.KeptPods{Before: c.replicas, After: c.replicas}, c.prices).Text; got != c.want {
+		if got := save(c.before, c.after, trial.KeptPods{Before: c.replicas, After: c.replicas}, c.prices).sentence(c.prices, false); got != c.want {
 			t.Errorf("%s:\n%s, want\n%s", c.name, got, c.want)
 		}
 	}

@@ -155,8 +155,10 @@ func winningFloor(r Run, a Answer) string {
 		return "not tuned"
 	case a.Setting == "limit":
 		return e.LimitReason
-	default:
-		return strings.TrimPrefix(e.RequestReason, e.Resource.Text(e.Request)+": ")
+	case len(e.RequestFloors) > 0:
+		return e.RequestFloors[0].Why
+	default: // an earlier version has stored it
+		return e.RequestReason
 	}
 }
 

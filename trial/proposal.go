@@ -58,6 +58,8 @@ type Proposal struct {
 	InjectedRequests scenarios.Resources `json:"injected_requests,omitzero"`
 	// Risks are those that it runs today, such as OOM kills.
 	Risks []string `json:"risks,omitempty"`
+	// WasOOMKilled is true if an OOM kill is among them.
+	WasOOMKilled bool `json:"was_oom_killed,omitempty"`
 	// LastKill is the time of an OOM kill among them. It is Made if that time is not known.
 	LastKill time.Time `json:"last_kill,omitzero"`
 	// WorthATest says why a load test could change these values.

@@ -60,7 +60,10 @@ func (r result) fallsElsewhere(next record, now trial.Settings) *objection {
 	if why == nil || !r.Falls(next.Limit, next.setting, now, true) {
 		return nil
 	}
-	remedy := fault.Remedy{Text: strings.TrimPrefix(fault.Message(why), why.Error())}
+	var remedy fault.Remedy
+	for _, r := range fault.Remedies(why) {
+		remedy.Text += r.Text
+	}
 	return &objection{next.slot, why.Error(), remedy}
 }
 

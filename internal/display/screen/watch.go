@@ -296,11 +296,13 @@ func (w Watch) figures(c watch.Container) []string {
 		}
 	}
 	first := strong.Render(name(c, w.spans())) + "  " + toneOf(c.Danger.Rank).Render(printable.Line(c.Danger.Why))
-	cpu := fmt.Sprintf("CPU     %s · request %s · limit %s · throttled %s · pressure %s", cpuText(now.CPU), set(c.CPURequest.String(), c.CPURequest == 0),
-		set(c.CPULimit.String(), c.CPULimit == 0), percent(now.Throttled), percent(now.CPUStall))
-	if c.CPULimit == 0 {
-		cpu = strings.Replace(cpu, "throttled "+notKnown, "never throttled", 1)
+	throttled := "throttled " + percent(now.Throttled)
+	if c.CPULimit == 0 && now.Throttled == nil {
+		throttled = "never throttled"
 	}
+	cpu := fmt.Sprintf("CPU     %s · request %s · limit %s · %s · pressure %s", cpuText(now.CPU),
+		set(c.CPURequest.String(), c.CPURequest == 0), set(c.CPULimit.String(), c.CPULimit == 0), throttled,
+		percent(now.CPUStall))
 	if c.OfOthers != nil {
 		cpu += fmt.Sprintf(" · %.1f× the others", *c.OfOthers)
 	}

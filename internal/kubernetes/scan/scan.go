@@ -60,7 +60,7 @@ func read(ctx context.Context, c *kubernetes.Client, namespace string, asked fun
 	throttled, unread := readNodes(ctx, asked(pods), func(ctx context.Context, node string) ([]byte, error) {
 		return c.Typed.CoreV1().RESTClient().Get().Resource("nodes").Name(node).SubResource("proxy").Suffix("metrics/cadvisor").DoRaw(ctx)
 	})
-	reading.Unread = append(reading.Unread, unread...)
+	reading.UnreadThrottling = unread
 	reading.Workloads = gather(pods, used, throttled)
 	readJobs(ctx, c, &reading, pods)
 	readVPAs(ctx, c, &reading)
@@ -123,7 +123,7 @@ func readNodes(ctx context.Context, nodes []string, read func(ctx context.Contex
 		if apierrors.IsForbidden(failed[i]) {
 			forbidden++
 		} else if failed[i] != nil {
-			unread = append(unread, ranking.UnreadThrottling+fmt.Sprintf("node %s: %v", node, failed[i]))
+			unread = append(unread, fmt.Sprintf("throttling on node %s: %v", node, failed[i]))
 		}
 		for _, r := range rows[i] {
 			if ratio := r.ThrottledRatio(); ratio != nil && r.Container != "" {
@@ -132,11 +132,11 @@ func readNodes(ctx context.Context, nodes []string, read func(ctx context.Contex
 		}
 	}
 	if more := len(unread) - namedNodes; more > 1 {
-		unread = append(unread[:namedNodes], ranking.UnreadThrottling+fmt.Sprintf("%d more nodes", more))
+		unread = append(unread[:namedNodes], fmt.Sprintf("throttling on %d more nodes", more))
 	}
 	if forbidden > 0 {
 		why := fmt.Sprintf("%d of %d nodes: that takes nodes/proxy, which is not granted", forbidden, len(nodes))
-		unread = append(unread, ranking.UnreadThrottling+why)
+		unread = append(unread, "throttling on "+why)
 	}
 	return throttled, unread
 }

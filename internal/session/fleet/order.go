@@ -36,7 +36,8 @@ func (r *batch) order(ctx context.Context, client *kubernetes.Client) {
 		if err != nil {
 			reading.Unread = append(reading.Unread, fmt.Sprintf("namespace %s: %v", namespace, err))
 		}
-		workloads, r.Report.Unread = append(workloads, reading.Workloads...), append(r.Report.Unread, reading.Unread...)
+		workloads = append(workloads, reading.Workloads...)
+		r.Report.Unread = append(r.Report.Unread, slices.Concat(reading.Unread, reading.UnreadThrottling)...)
 	}
 	sortByWaste(r.members, workloads)
 }

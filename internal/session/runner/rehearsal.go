@@ -93,12 +93,14 @@ func Hits(ctx context.Context, load LoadFunc, traffic scenarios.Traffic, address
 	}
 	wrong, cause := "", ErrNoReply
 	var kinds []trial.KindLoad
+	isAdvised := map[string]bool{}
 	for _, a := range result.Answers {
 		if a.Expected {
 			say(a.String())
 			continue
 		}
-		if wrong += fmt.Sprintf("\n  %s", a); !strings.Contains(wrong, advice(a)) {
+		if wrong += fmt.Sprintf("\n  %s", a); !isAdvised[advice(a)] {
+			isAdvised[advice(a)] = true
 			wrong += "\n    " + advice(a)
 		}
 		if a.Replied && (a.Again || !a.Failing()) {
@@ -130,7 +132,7 @@ func Refusals(err error) []trial.KindLoad {
 }
 
 func advice(a loadgen.Answer) string {
-	if strings.Contains(a.Got, scenarios.NoStreams) {
+	if a.IsEndless {
 		return "Remove this request, unless its reply ends by itself."
 	}
 	if !a.Replied {

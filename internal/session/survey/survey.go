@@ -257,17 +257,20 @@ func (s *Survey) complete(proposals []trial.Proposal, ranked ranking.Ranking) []
 			}
 		}
 	}
-	risks := map[name][]string{}
+	risks := map[name][]ranking.Danger{}
 	for _, row := range ranked.ByDanger {
-		texts := lists.Map(row.Dangers, func(d ranking.Danger) string { return d.Text })
-		risks[name{row.Namespace, row.Kind, row.Name}] = texts
+		risks[name{row.Namespace, row.Kind, row.Name}] = row.Dangers
 	}
 	for _, w := range s.workloads {
 		risks[nameOf(w.Original())] = risks[nameOf(w.Serving().Original())]
 	}
 	for i := range proposals {
 		p := &proposals[i]
-		p.Made, p.Risks = s.Reading.At, risks[name{p.Namespace, p.Kind, p.Name}]
+		p.Made = s.Reading.At
+		for _, d := range risks[name{p.Namespace, p.Kind, p.Name}] {
+			p.Risks = append(p.Risks, d.Text)
+			p.WasOOMKilled = p.WasOOMKilled || d.Kind == ranking.OOMKilled
+		}
 		p.HasNamesakes = slices.ContainsFunc(s.Reading.Workloads, func(w ranking.Workload) bool {
 			return w.Name == p.Name && w.Kind == p.Kind && w.Namespace != p.Namespace
 		})

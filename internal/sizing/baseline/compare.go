@@ -305,14 +305,17 @@ func (d Difference) NoiseText() string {
 
 // Size is "18%", or "2.1 points" of a ratio, without a sign.
 func (d Difference) Size(x float64) string {
-	switch x = 100 * math.Abs(x); {
+	switch {
 	case d.Unit == "ratio":
-		return units.Number(x) + " points"
-	case x > mostPercent:
+		return units.Number(100*math.Abs(x)) + " points"
+	case d.IsHuge(x):
 		return ">1000%"
 	}
-	return units.Number(x) + "%"
+	return units.Number(100*math.Abs(x)) + "%"
 }
+
+// IsHuge reports whether Size gives only a lower bound for this change.
+func (d Difference) IsHuge(x float64) bool { return d.Unit != "ratio" && 100*math.Abs(x) > mostPercent }
 
 // Means writes Before and After with their unit; a lower bound as "≥ 20 ms".
 func (d Difference) Means() (before, after string) {

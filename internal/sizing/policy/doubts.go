@@ -2,7 +2,6 @@ package policy
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -22,7 +21,7 @@ func Unmet(g trial.Goal, l trial.Searched, limit Value) string {
 		if ofProduction && float64(f.Amount) > withHeadroom {
 			return fmt.Sprintf("%s may be %s at most, and production needs more (%s). "+
 				"Raise tuning.bounds, or pass --ignore-production",
-				l.Limit, l.Resource.Text(l.Max), strings.TrimSuffix(f.Why, cutToBounds))
+				l.Limit, l.Resource.Text(l.Max), f.Why)
 		}
 	}
 	return ""
@@ -47,9 +46,9 @@ func Outgrown(g trial.Goal, e Evidence, limit int64) string {
 	for _, floor := range floors {
 		isForUnmet := limit >= e.Max && floor.Source != trial.FromToday
 		if height(floor) > limit && !isForUnmet {
-			return fmt.Sprintf("the trials passed, but the new memory limit of %s in %s may be too low: %s. "+
+			return fmt.Sprintf("the trials passed, but the new memory limit of %s in %s may be too low (%s). "+
 				"Run it again, or pass --ignore-production",
-				c.Resource.Text(limit), e.Container, strings.TrimPrefix(floor.Why, notLowered))
+				c.Resource.Text(limit), e.Container, floor.Why)
 		}
 	}
 	return ""

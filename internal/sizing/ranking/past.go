@@ -2,7 +2,6 @@ package ranking
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/lists"
@@ -18,25 +17,21 @@ type Past struct {
 	Throttled map[string]float64
 }
 
-// UnreadThrottling begins each line of Reading.Unread that is about the kubelets' counters of throttling.
-const UnreadThrottling = "throttling on "
-
-// withoutFilledGaps returns the reading without its lines about unread throttling, if the histories have the throttling
-// of each container with a CPU limit. The kubelets would then have added nothing.
-func (r Reading) withoutFilledGaps() Reading {
-	hasHistory := false
+// withUnreadThrottling returns the reading with UnreadThrottling moved into Unread. Those lines are dropped if the
+// histories have the throttling of each container with a CPU limit, because the kubelets would have added nothing.
+func (r Reading) withUnreadThrottling() Reading {
+	var hasHistory, hasGap bool
 	for _, w := range r.Workloads {
 		for _, c := range w.Containers {
 			_, isKnown := w.Past.Throttled[c.Name]
-			if c.CPULimit > 0 && !isKnown {
-				return r
-			}
+			hasGap = hasGap || (c.CPULimit > 0 && !isKnown)
 			hasHistory = hasHistory || isKnown
 		}
 	}
-	r.Unread = slices.DeleteFunc(slices.Clone(r.Unread), func(line string) bool {
-		return hasHistory && strings.HasPrefix(line, UnreadThrottling)
-	})
+	if hasGap || !hasHistory {
+		r.Unread = append(slices.Clip(r.Unread), r.UnreadThrottling...)
+	}
+	r.UnreadThrottling = nil
 	return r
 }
 

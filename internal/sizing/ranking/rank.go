@@ -105,7 +105,7 @@ func (r Ranking) Failure() error {
 }
 
 func Rank(r Reading, prices scenarios.Prices) Ranking {
-	out := Ranking{Reading: r.withoutFilledGaps(), Prices: prices, BySpare: []Row{}, ByDanger: []Row{}}
+	out := Ranking{Reading: r.withUnreadThrottling(), Prices: prices, BySpare: []Row{}, ByDanger: []Row{}}
 	for _, w := range r.Workloads {
 		row := newRow(w, r.At, prices)
 		out.BySpare = append(out.BySpare, row)

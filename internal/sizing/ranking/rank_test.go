@@ -103,12 +103,13 @@ func TestTheWorstComesFirst(t *testing.T) {
 }
 
 func TestThrottlingFromAHistoryIsNotCalledUnread(t *testing.T) {
-	unread := []string{UnreadThrottling + "node a: forbidden", "usage: no metrics-server"}
+	reading := Reading{Unread: []string{"usage: no metrics-server"}, UnreadThrottling: []string{"node a: forbidden"}}
 	known := Workload{Name: "web", Containers: []Container{container(100, 50)}}
 	known.Past.Throttled = map[string]float64{"app": 0.18}
 	unknown := Workload{Name: "new", Containers: []Container{container(100, 50)}}
 	for want, workloads := range map[int][]Workload{1: {known}, 2: {known, unknown}} {
-		got := Rank(Reading{Workloads: workloads, Unread: unread}, scenarios.Prices{}).Reading.Unread
+		reading.Workloads = workloads
+		got := Rank(reading, scenarios.Prices{}).Reading.Unread
 		if len(got) != want {
 			t.Errorf("with %d workloads, the unread lines are %q, want %d", len(workloads), got, want)
 		}

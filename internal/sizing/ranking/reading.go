@@ -14,6 +14,8 @@ type Reading struct {
 	Context   string     `json:"context,omitempty"` // of the kubeconfig
 	Workloads []Workload `json:"workloads"`
 	Unread    []string   `json:"unread"` // and why
+	// UnreadThrottling names the nodes whose counters of throttling were not read. Rank moves them into Unread.
+	UnreadThrottling []string `json:"-"`
 	// NodeMemory is what all nodes can allocate; nil if they were not read, as in a scan of one namespace.
 	NodeMemory *scenarios.Bytes `json:"node_memory_bytes,omitempty"`
 	// VPAs are nil if they could not be listed, or if the cluster has no such kind: VPANotInstalled.

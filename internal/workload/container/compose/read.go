@@ -47,17 +47,22 @@ func Read(ctx context.Context, w scenarios.Workload, allowed []string, warn func
 // unsetIn has a line for each variable that compose-go has warned of, with the services that use it.
 func unsetIn(files []types.ConfigFile, said []string) (lines string) {
 	for _, m := range regexp.MustCompile(`"(\w+)" variable is not set`).FindAllStringSubmatch(strings.Join(said, "\n"), -1) {
-		users, use := "", regexp.MustCompile(`\$\{?`+m[1]+`\b`)
+		var users []string
+		use := regexp.MustCompile(`\$\{?` + m[1] + `\b`)
 		for _, f := range files {
 			var written struct{ Services map[string]any }
 			_ = yaml.Unmarshal(f.Content, &written) // compose-go has named its mistakes
 			for _, name := range slices.Sorted(maps.Keys(written.Services)) {
 				if use.MatchString(fmt.Sprint(written.Services[name])) {
-					users += ", " + name
+					users = append(users, name)
 				}
 			}
 		}
-		lines += "\n  The variable " + m[1] + " is not set" + strings.Replace(users, ",", ", and is used by service", 1) + ". Export it, or set it in .env"
+		lines += "\n  The variable " + m[1] + " is not set"
+		if len(users) > 0 {
+			lines += ", and is used by service " + strings.Join(users, ", ")
+		}
+		lines += ". Export it, or set it in .env"
 	}
 	return lines
 }

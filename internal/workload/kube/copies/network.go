@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
@@ -95,31 +96,44 @@ func (p policies) differences(original, copied labels.Set) (all []string) {
 		}
 	}
 	for _, policy := range p.all {
-		var how []string
-		differ := func(matches func(labels.Set) bool, what string) {
-			text := what + " the live Pods, and not the copy"
-			if matches(copied) {
-				text = what + " the copy, and not the live Pods"
-			}
-			if matches(original) != matches(copied) && !slices.Contains(how, text) {
-				how = append(how, text)
-			}
-		}
-		differ(func(pod labels.Set) bool {
+		applies := func(pod labels.Set) bool {
 			return policy.Namespace == p.namespace && selects(&policy.Spec.PodSelector, pod)
-		}, "applies to")
-		for _, rule := range policy.Spec.Ingress {
-			differ(p.peerMatcher(policy, rule.From), "allows connections from")
 		}
-		for _, rule := range policy.Spec.Egress {
-			differ(p.peerMatcher(policy, rule.To), "allows connections to")
-		}
-		if len(how) > 0 {
-			all = append(all, fmt.Sprintf("NetworkPolicy %s/%s %s",
-				policy.Namespace, policy.Name, strings.Join(how, "; it ")))
+		how := difference("applies to", applies(original), applies(copied), "the copy")
+		if how = append(how, p.peerDifferences(policy, original, copied, "the copy")...); len(how) > 0 {
+			all = append(all, policyText(policy, how))
 		}
 	}
 	return all
+}
+
+// peerDifferences returns a clause for each way in which the policy allows connections with only one of two Pods. name
+// is what the Pod with the labels other is called.
+func (p policies) peerDifferences(policy networking.NetworkPolicy, live, other labels.Set, name string) (how []string) {
+	for _, rule := range policy.Spec.Ingress {
+		matches := p.peerMatcher(policy, rule.From)
+		how = lists.AppendNew(how, difference("allows connections from", matches(live), matches(other), name)...)
+	}
+	for _, rule := range policy.Spec.Egress {
+		matches := p.peerMatcher(policy, rule.To)
+		how = lists.AppendNew(how, difference("allows connections to", matches(live), matches(other), name)...)
+	}
+	return how
+}
+
+// difference returns one clause if a policy does something for either the live Pods or the Pod with this name.
+func difference(does string, forLive, forOther bool, name string) []string {
+	switch {
+	case forLive == forOther:
+		return nil
+	case forLive:
+		return []string{does + " the live Pods, and not " + name}
+	}
+	return []string{does + " " + name + ", and not the live Pods"}
+}
+
+func policyText(policy networking.NetworkPolicy, how []string) string {
+	return fmt.Sprintf("NetworkPolicy %s/%s %s", policy.Namespace, policy.Name, strings.Join(how, "; it "))
 }
 
 // peerMatcher returns a function that reports whether a Pod with the given labels, in the namespace p.namespace, is one

@@ -117,9 +117,10 @@ func (k *Copy) isBrought(name string) bool {
 func (k *Copy) throwawayPolicies() (all []string) {
 	for _, t := range k.throwaways {
 		template, _ := t.manifest.Template() // it was valid before
-		for _, text := range k.policies.differences(t.Pod().Labels, template.Labels) {
-			if strings.Contains(text, "allows connections") {
-				all = append(all, strings.ReplaceAll(text, "the copy", "the throwaway Pod of "+t.Name))
+		throwaway := "the throwaway Pod of " + t.Name
+		for _, policy := range k.policies.all {
+			if how := k.policies.peerDifferences(policy, t.Pod().Labels, template.Labels, throwaway); len(how) > 0 {
+				all = append(all, policyText(policy, how))
 			}
 		}
 	}
