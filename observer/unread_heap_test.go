@@ -12,6 +12,8 @@ func TestUnreadHeap(t *testing.T) {
 	silent := &Runtime{UnreadHeap: trial.RuntimeSilent}
 	signalled := &Runtime{UnreadHeap: trial.SignalIgnored}
 	disabled := &Runtime{UnreadHeap: trial.InspectorDisabled}
+	ended := &Runtime{UnreadHeap: trial.EndedBySignal}
+	lateCrash := trial.Kill{Kind: trial.Crash, At: time.Hour}
 	read := &Runtime{LiveData: new(scenarios.MiB)}
 	crash := trial.Kill{Kind: trial.Crash, At: 3 * time.Second}
 	for name, c := range map[string]struct {
@@ -23,9 +25,9 @@ func TestUnreadHeap(t *testing.T) {
 		"no heap":                {[]*Runtime{nil, {}}, trial.Kill{}, ""},
 		"a crash after readings": {[]*Runtime{signalled, read, silent}, crash, ""},
 		"a restart":              {[]*Runtime{silent, signalled, nil, {}, silent}, crash, trial.EndedBySignal},
-		"a worker":               {[]*Runtime{read, {UnreadHeap: trial.EndedBySignal}}, trial.Kill{}, trial.EndedBySignal},
+		"a worker":               {[]*Runtime{read, ended}, trial.Kill{}, trial.EndedBySignal},
 		"an OOM kill":            {[]*Runtime{signalled}, trial.Kill{Kind: trial.OOMKill}, trial.SignalIgnored},
-		"a late crash":           {[]*Runtime{signalled}, trial.Kill{Kind: trial.Crash, At: time.Hour}, trial.SignalIgnored},
+		"a late crash":           {[]*Runtime{signalled}, lateCrash, trial.SignalIgnored},
 		"no signal":              {[]*Runtime{signalled, disabled}, crash, trial.InspectorDisabled},
 	} {
 		var series Series

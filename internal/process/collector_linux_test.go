@@ -77,7 +77,8 @@ func TestLiveDataOfAJVMWhoseUserHasNoName(t *testing.T) {
 	}
 	classes := holder(t)
 	options := filepath.Join(classes, "options")
-	if err := errors.Join(os.Chmod(filepath.Dir(classes), 0o755), os.WriteFile(options, []byte("-Xmx99m"), 0o644)); err != nil {
+	err := errors.Join(os.Chmod(filepath.Dir(classes), 0o755), os.WriteFile(options, []byte("-Xmx99m"), 0o644))
+	if err != nil {
 		t.Fatal(err)
 	}
 	cmd := exec.CommandContext(t.Context(), "java", "-cp", classes, "@"+options, "Holder", "20")

@@ -31,7 +31,8 @@ func TestNeitherVersionGetsASignalThatHasEndedOne(t *testing.T) {
 	step := trial.Step{CollectedHeaps: []string{"app", "jvm"}}
 	for _, version := range []*endsOnSignal{&tested, &before} {
 		o, err := sparingRunner{version, &spared, tell}.RunTrial(t.Context(), step)
-		if err != nil || len(o.Kills) > 0 || o.UnreadHeapOf("app") != trial.EndedBySignal || o.UnreadHeapOf("jvm") != "" {
+		namesCause := o.UnreadHeapOf("app") == trial.EndedBySignal && o.UnreadHeapOf("jvm") == ""
+		if err != nil || len(o.Kills) > 0 || !namesCause {
 			t.Errorf("got %+v, %v", o, err)
 		}
 	}
