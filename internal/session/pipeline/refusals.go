@@ -55,9 +55,11 @@ var lacksImage = regexp.MustCompile(`\b(docker|podman|nerdctl|buildah) +(image +
 // isLocalImage reports whether the name of an image means another registry on each machine.
 var isLocalImage = regexp.MustCompile(`^(localhost|127\.0\.0\.1)[:/]`).MatchString
 
-// refuseLocalImage returns an error if the job would inherit an image of Plimsoll that only this machine has.
+// refuseLocalImage returns an error if the job would inherit an image of Plimsoll that is in no registry. A name with a
+// port is let through, because some nodes have a registry on their own localhost.
 func (p *planner) refuseLocalImage() error {
-	if own := image.Choose("", p.Version).Name; !p.Kind && p.Cluster.Image == "" && isLocalImage(own) {
+	own := image.Choose("", p.Version).Name
+	if !p.Kind && p.Cluster.Image == "" && strings.HasPrefix(own, "localhost/") {
 		return fmt.Errorf(`another cluster can't pull Plimsoll's image %s; run "plimsoll image --push REGISTRY/NAME" `+
 			"first, or name an image that the job's cluster has with --image", own)
 	}
