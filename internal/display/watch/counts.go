@@ -96,7 +96,7 @@ func (c Cluster) readSource(ctx context.Context, all []Container, n *counts) {
 }
 
 func (c Cluster) readMetrics(ctx context.Context, n *counts) {
-	list, err := c.Client.Metrics.MetricsV1beta1().PodMetricses(c.Namespace).List(ctx, metav1.ListOptions{})
+	list, err := c.Client.PodMetrics(ctx, c.Namespace)
 	if err != nil {
 		n.source, n.unread = "no metrics", append(n.unread, "usage: "+err.Error())
 		return

@@ -40,7 +40,7 @@ func metricsServer(ctx context.Context, c *kubernetes.Client, q Question, groups
 		s.Detail = "not installed: the cluster has no metrics.k8s.io"
 		return s
 	}
-	list, err := c.Metrics.MetricsV1beta1().PodMetricses(q.Namespace).List(ctx, metav1.ListOptions{})
+	list, err := c.PodMetrics(ctx, q.Namespace)
 	if err != nil {
 		if s.Detail = err.Error(); apierrors.IsForbidden(err) {
 			s.unknown = s.Name

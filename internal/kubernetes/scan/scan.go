@@ -47,7 +47,7 @@ func read(ctx context.Context, c *kubernetes.Client, namespace string, asked fun
 		return reading, nil, fmt.Errorf("list the Pods: %w", err)
 	}
 	used := map[containerKey]usage{}
-	metrics, err := kubernetes.Paged(ctx, c.Metrics.MetricsV1beta1().PodMetricses(namespace).List, "")
+	metrics, err := c.PodMetrics(ctx, namespace)
 	if err != nil {
 		reading.Unread = append(reading.Unread, fmt.Sprintf("usage: metrics-server could not be read: %v", err))
 	} else {

@@ -3,8 +3,6 @@ package counters
 import (
 	"context"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/agent"
@@ -65,7 +63,7 @@ func (s sampled) Close() {
 
 func askMetrics(client *kubernetes.Client, namespace string) func(context.Context, []observer.Target) ([]kubelets.PodMetrics, error) {
 	return func(ctx context.Context, targets []observer.Target) ([]kubelets.PodMetrics, error) {
-		list, err := client.Metrics.MetricsV1beta1().PodMetricses(namespace).List(ctx, metav1.ListOptions{})
+		list, err := client.PodMetrics(ctx, namespace)
 		if err != nil {
 			return nil, err
 		}

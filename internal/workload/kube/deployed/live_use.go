@@ -35,7 +35,7 @@ func (r *Reader) LiveUse(ctx context.Context) (all []trial.LiveUse, err error) {
 		return nil, err
 	}
 	all = r.statusOfPods(pods)
-	list, err := kubernetes.Paged(ctx, r.cluster.Metrics.MetricsV1beta1().PodMetricses(r.original.Namespace).List, "")
+	list, err := r.cluster.PodMetrics(ctx, r.original.Namespace)
 	if err != nil {
 		return all, fmt.Errorf("read the metrics API: %w", err)
 	}

@@ -206,7 +206,7 @@ func withAmounts(list core.ResourceList, cpu scenarios.MilliCPU, memory scenario
 
 // Cores is the CPU that all its Pods use now, by the metrics API.
 func (d Deployed) Cores(ctx context.Context) (cores float64, err error) {
-	list, err := kubernetes.Paged(ctx, d.client.Metrics.MetricsV1beta1().PodMetricses(d.Namespace).List, "")
+	list, err := d.client.PodMetrics(ctx, d.Namespace)
 	if err != nil {
 		return 0, err
 	}
