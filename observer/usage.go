@@ -339,7 +339,7 @@ func window(s Series, from, to time.Time) ([]Sample, error) {
 	samples := s.Samples
 	first, last := nearest(samples, from), nearest(samples, to)
 	if first < 0 || last <= first {
-		return nil, fmt.Errorf("%d samples between %s apart, want 2 or more", max(0, last-first+1), to.Sub(from))
+		return nil, fmt.Errorf("the load of %s was too short to measure the usage", to.Sub(from))
 	}
 	if off := samples[first].At.Sub(from).Abs(); off > maxGap {
 		return nil, fmt.Errorf("no sample within %s of the window's start: the nearest is %s off", maxGap, off)

@@ -40,13 +40,13 @@ func addCapacity(d *document.Document, r Run) {
 	d.Tables, d.Facts = []document.Table{ratesTable(deciding)}, []string{Cost(r)}
 	more := capacityNotes(r)
 	if c.Judgement == trial.Pass {
-		if c.Peak != nil {
-			d.Facts = append(d.Facts, peakText(*c.Peak))
+		if p := c.Peak; p != nil && p.ZoneLess > 0 {
+			d.Facts = append(d.Facts, fmt.Sprintf("If one of %d zones may fail, the peak needs %d Pods.", p.Zones, p.ZoneLess))
 		}
 		if k := c.Autoscalers; k != nil && k.QueueLength > 0 {
 			d.Facts = append(d.Facts, fmt.Sprintf("KEDA should add Pods at a queue length of %d per Pod.", k.QueueLength))
-		} else if k != nil && k.Max > 0 {
-			d.Facts = append(d.Facts, fmt.Sprintf("An autoscaler should add Pods at %s per Pod, and keep %d to %d replicas.", units.Rate(k.Target), k.Min, k.Max))
+		} else if k != nil && k.Plan != nil && !k.Plan.OwnTarget {
+			d.Facts = append(d.Facts, suggestionText(*k))
 		}
 		if c.Cold != nil {
 			d.Warn(fmt.Sprintf("a fresh Pod answered only %s of %s: warm it up before it is Ready, or let the load balancer begin slowly", units.Rate(*c.Cold), units.Rate(*c.Hits)))
@@ -101,7 +101,7 @@ func startsText(s capacity.Starts, fit *autoscaling.Combination) string {
 	text += fmt.Sprintf(": give it a startup probe with periodSeconds %.0f and failureThreshold %d", s.Period.Seconds(), s.Failures)
 	switch {
 	case s.Boost > 1:
-		text += fmt.Sprintf(", or a startupBoost of factor %d", s.Boost)
+		text += fmt.Sprintf(", or a startupBoost of factor %d with the VPA's feature gate %s", s.Boost, autoscaling.BoostGate)
 		if fit != nil && fit.VPA != nil && fit.VPA.How == autoscaling.Create {
 			text += " (-o vpa)"
 		}
@@ -119,14 +119,6 @@ func withSettings(all trial.Settings) string {
 		return ""
 	}
 	return ", with limits of " + strings.Join(parts, ", ")
-}
-
-func peakText(p capacity.PeakPods) string {
-	text := fmt.Sprintf("A peak of %s needs %s; %d if one may fail", units.Rate(p.Hits), units.Count(p.Pods, "Pod"), p.OneLess)
-	if p.ZoneLess > 0 {
-		text += fmt.Sprintf("; %d if one of %d zones may fail", p.ZoneLess, p.Zones)
-	}
-	return text + "."
 }
 
 func ratesTable(points []capacity.CapacityPoint) document.Table {

@@ -75,25 +75,18 @@ func uncheckedLines(r autoscaling.Report) []string {
 	return lines
 }
 
+// combinationLine says what one Pod handles, and how that is known.
 func combinationLine(k autoscaling.Combination) string {
-	text := fmt.Sprintf("one Pod handles %s (%s)", units.Rate(k.Limit), clean(k.From))
-	if k.OnQuery == nil && k.OnHits == nil { // nothing can scale a DaemonSet
-		return text
-	}
-	if k.OnHits == nil {
-		return text + fmt.Sprintf("; suggested: a ScaledObject on the request rate, at %s per Pod, %d to %d replicas", units.Number(k.Target), k.Min, k.Max)
-	}
-	return text + fmt.Sprintf("; suggested: an HPA on %s at %s per Pod, %d to %d replicas", clean(k.Metric), units.Number(k.Target), k.Min, k.Max)
+	return fmt.Sprintf("one Pod handles %s (%s)", units.Rate(k.Limit), clean(k.From))
 }
 
-// combinationNotes has the replicas for each load, then notes on predictive scaling and the VPA.
-func combinationNotes(k autoscaling.Combination) []string {
-	var all []string
-	for i, n := range k.Replicas {
-		if i+1 < len(k.Replicas) && k.Replicas[i+1].Hits == n.Hits { // a constant load is its own minimum and peak
-			continue
-		}
-		all = append(all, fmt.Sprintf("the suggested autoscaler runs %s at the %s load of %s", units.Count(n.Replicas, "replica"), n.Load, units.Rate(n.Hits)))
+// combinationNotes returns the sentences on the plan for the peak, on a queue and on the VPA.
+func combinationNotes(k autoscaling.Combination) (all []string) {
+	if k.Plan != nil {
+		all = planLines(peakNeeds(*k.Plan), *k.Plan)
+	}
+	if k.Max > 0 && (k.Plan == nil || !k.Plan.OwnTarget) {
+		all = append(all, suggestionText(k))
 	}
 	if k.Predictive != "" {
 		all = append(all, k.Predictive)

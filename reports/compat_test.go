@@ -42,8 +42,7 @@ func TestCompatInEveryReport(t *testing.T) {
 		}
 	}
 	for name, b := range map[string]string{"html": page.String(), "text": text.String(), "markdown": short.String()} {
-		for _, part := range []string{"R1", "R3", "can never scale out", "resourcequotas: forbidden", "http_requests_per_second"} {
-			part = strings.NewReplacer(map[bool][]string{true: {"_", "&#95;"}}[name == "markdown"]...).Replace(part)
+		for _, part := range []string{"R1", "R3", "can never scale out", "resourcequotas: forbidden", "A peak of 900/s needs"} {
 			if !strings.Contains(b, part) {
 				t.Errorf("%s lacks %q", name, part)
 			}

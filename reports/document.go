@@ -24,7 +24,8 @@ func documentOf(r Run) document.Document {
 		addSearch(&d, r)
 	}
 	d.Why = append(d.Why, defaultSLOs(r)...)
-	d.Facts = slices.Concat(releaseFacts(r), launchFacts(r), d.Facts)
+	d.Facts = slices.Concat(d.Facts, releaseFacts(r), []string{capsFact(launchOf(r))})
+	d.Pods = peakLines(r)
 	d.Warnings = append(d.Warnings, launchObstacles(r)...)
 	r.work().add(&d, r)
 	if r.inEngine() {

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/sizing/capacity"
@@ -311,23 +310,4 @@ func envelopeStep(g trial.Goal, s trial.Step) string {
 		return "soak " + text
 	}
 	return text
-}
-
-// Autoscalers are those that fit a capacity or an envelope; nil if there are none.
-func (r Run) Autoscalers() *autoscaling.Combination {
-	switch {
-	case r.Capacity != nil:
-		return r.Capacity.Autoscalers
-	case r.Envelope != nil:
-		return r.Envelope.Autoscalers
-	}
-	return nil
-}
-
-// Replicas are those to write beside the settings; 0 if the result has none, or if somebody else decides them.
-func (r Run) Replicas() int {
-	if result, _ := r.ended(); r.Envelope != nil && r.Envelope.ScaledBy == "" {
-		return result.Replicas
-	}
-	return launchReplicas(r)
 }

@@ -72,7 +72,7 @@ func newTrialView(r Run, t trial.Trial) (trialView, error) {
 		v.Notes = append(v.Notes, "Stopped early: "+o.Stopped)
 	}
 	if o.Load != nil {
-		v.Outcomes, v.Quantiles, v.Replies = outcomeFacts(*o.Load), quantileGrid(*o.Load), repliesGrid(*o.Load)
+		v.Outcomes, v.Quantiles, v.Replies = outcomeFacts(*o.Load), quantileGrid(*o.Load), repliesGrid(r, *o.Load)
 	}
 	var err error
 	if len(o.Seconds) > 0 {
@@ -215,10 +215,10 @@ func outcomeFacts(l trial.Load) []fact {
 	return all
 }
 
-func repliesGrid(l trial.Load) document.Table {
+func repliesGrid(r Run, l trial.Load) document.Table {
 	g := document.Table{Head: []string{"Request", "Replies by status", "First unexpected reply", "First error"}}
 	for _, k := range l.Kinds {
-		g.Rows = append(g.Rows, []string{k.Name, scenarios.StatusCounts(k.Statuses), k.Unexpected, k.FirstError})
+		g.Rows = append(g.Rows, []string{routeOf(r, k.Name), scenarios.StatusCounts(k.Statuses), k.Unexpected, k.FirstError})
 	}
 	return g
 }

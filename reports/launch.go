@@ -19,34 +19,6 @@ func launchOf(r Run) *trial.LaunchResult {
 	return nil
 }
 
-// launchFacts returns the sentences on the number of Pods and on what caps that number.
-func launchFacts(r Run) []string {
-	found := launchOf(r)
-	if found == nil {
-		return nil
-	}
-	planned := r.Goal.Launch
-	needs := fmt.Sprintf("%s times production's peak is %s, which needs %s",
-		units.Number(planned.Factor), units.Rate(planned.Rate), units.Count(found.Pods, "Pod"))
-	if found.Judgement == trial.Pass {
-		needs += "; that load passed"
-	}
-	return []string{needs + ".", scalingFact(*found), capsFact(*found)}
-}
-
-// scalingFact returns the sentence that says how many Pods the HPA would run. It is empty without an HPA, and if the
-// HPA may run too few Pods, which gets a warning instead.
-func scalingFact(l trial.LaunchResult) string {
-	if l.HPA == nil || mayScaleTooLittle(l) || len(l.TooLow()) > 0 {
-		return ""
-	}
-	text := fmt.Sprintf("%s would run %s", shortKind(l.HPA.Object), units.Count(l.HPA.Pods, "Pod"))
-	if len(l.HPA.Unknown) > 0 {
-		text += " or more: " + unknownMetrics(*l.HPA)
-	}
-	return clean(text + ".")
-}
-
 // mayScaleTooLittle reports whether the metrics that the test knows make the HPA run fewer Pods than the launch needs.
 func mayScaleTooLittle(l trial.LaunchResult) bool { return l.HPA != nil && l.HPA.Pods < l.Pods }
 
@@ -55,9 +27,12 @@ func unknownMetrics(h trial.LaunchHPA) string {
 	return "the test can't know the value of " + strings.Join(h.Unknown, " and ")
 }
 
-// capsFact returns the sentence that says what allows the Pods of a launch. A cap that is too low gets a warning
-// instead, and scalingFact speaks of the HPA.
-func capsFact(l trial.LaunchResult) string {
+// capsFact returns the sentence that says what allows the Pods of a launch, or "" for another run. A cap that is too
+// low gets a warning instead, and peakLines speaks of the HPA.
+func capsFact(l *trial.LaunchResult) string {
+	if l == nil {
+		return ""
+	}
 	var allowing []string
 	for _, c := range l.Caps {
 		isTooLow := slices.ContainsFunc(l.TooLow(), func(low trial.PodCap) bool { return low.Object == c.Object })
@@ -136,14 +111,6 @@ func launchCaveats(r Run) []caveat {
 		return []caveat{{but: "the autoscaler may not add the Pods of the launch"}}
 	}
 	return nil
-}
-
-// launchReplicas returns the replicas that apply sets for a launch, or 0 if it leaves them as they are.
-func launchReplicas(r Run) int {
-	if found := launchOf(r); found != nil && found.ScaledBy == "" && found.Judgement == trial.Pass {
-		return found.Pods
-	}
-	return 0
 }
 
 // spareCPUFact says that a CPU request counts on spare CPU. It is empty if no confirmed request was computed.

@@ -52,7 +52,7 @@ func TestTextOfALaunch(t *testing.T) {
 			want: []string{"5 times production's peak is 400/s, which needs 8 Pods; that load passed.",
 				"No HPA and no quota"},
 		},
-		"the HPA adds the Pods": {found: scaledTo(8), want: []string{"HPA web would run 8 Pods."}},
+		"the HPA adds the Pods": {found: scaledTo(8), want: []string{"which needs 8 Pods; that load passed."}},
 		"the HPA adds no Pod": {
 			found: scaledTo(1),
 			want:  []string{"would not add the Pods", "HPA web would run only 1 Pod", "raise its minReplicas to 8"},

@@ -77,7 +77,7 @@ func valuesTable(p trial.Proposal) document.Table {
 	for _, c := range p.Autoscalers {
 		for _, v := range lists.Map(c.Values, trial.ChangedValue.AsAbsolute) {
 			owner := shortKind(c.Kind) + " " + c.Name
-			add(owner, v.Name, cmp.Or(v.From, notSet), v.To, basisText(p.RestsOn()), whyChanged(v))
+			add(owner, v.Name, cmp.Or(v.From, notSet), v.To, basisText(p.RestsOn()), whyChanged(v, nil))
 			t.Essential()
 		}
 	}
@@ -115,7 +115,7 @@ func valueRows(p trial.Proposal, onlyChanges bool) (rows [][]string) {
 	}
 	for _, c := range p.Autoscalers {
 		for _, v := range lists.Map(c.Values, trial.ChangedValue.AsAbsolute) {
-			add(shortKind(c.Kind)+" "+v.Name, cmp.Or(v.From, notSet), v.To, whyChanged(v))
+			add(shortKind(c.Kind)+" "+v.Name, cmp.Or(v.From, notSet), v.To, whyChanged(v, nil))
 		}
 	}
 	return rows

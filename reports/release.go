@@ -34,7 +34,7 @@ func releaseFacts(r Run) []string {
 	if r.Goal.Release == nil {
 		return nil
 	}
-	facts := throwawayFacts(*r.Goal.Release)
+	facts := throwawayFacts(r)
 	if result, _ := r.ended(); result.Verified && !r.Goal.Release.New {
 		facts = append(facts, fitsToday(r))
 	}
@@ -45,10 +45,15 @@ func releaseFacts(r Run) []string {
 func hadLittleData(r Run) bool { return r.Goal.Release != nil && len(r.Goal.Release.Throwaway) > 0 }
 
 // throwawayFacts returns a sentence for the workloads that the test has brought along, and one for its Jobs.
-func throwawayFacts(release trial.Release) (sentences []string) {
+func throwawayFacts(r Run) (sentences []string) {
+	release := r.Goal.Release
 	if names := release.Throwaway; len(names) > 0 {
-		sentences = append(sentences, fmt.Sprintf("The test used a throwaway %s, with little data. "+
-			"Real data may need more memory, so this test lowers no value.", clean(strings.Join(names, " and "))))
+		text := fmt.Sprintf("The test used a throwaway %s, with little data. Real data may need more memory",
+			clean(strings.Join(names, " and ")))
+		if slices.ContainsFunc(answersOf(r), func(a Answer) bool { return a.Before > 0 }) {
+			text += ", so this test lowers no value"
+		}
+		sentences = append(sentences, text+".")
 	}
 	if names := release.Jobs; len(names) > 0 {
 		sentences = append(sentences, "Before the first trial, Plimsoll ran "+clean(strings.Join(names, ", then "))+".")

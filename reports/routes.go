@@ -5,6 +5,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/scenarios"
 )
 
 const (
@@ -35,6 +36,21 @@ func routesLine(r Run) string {
 		return ""
 	}
 	return "Only these routes got traffic: " + units.FirstOf(routes, namedRoutes) + "."
+}
+
+// routeOf returns the method and the path of the HTTP request with that name. It adds the name if another request has
+// the same route, and returns only the name for a message or for the requests of another load tool.
+func routeOf(r Run, name string) string {
+	hits := r.File.Traffic.Hits
+	hit, found := lists.Find(hits, func(h scenarios.Hit) bool { return h.Name == name })
+	if !found || hit.Path == "" || r.File.Traffic.Queue != nil {
+		return name
+	}
+	route := shortRoute(hit.Route())
+	if lists.Count(hits, func(h scenarios.Hit) bool { return shortRoute(h.Route()) == route }) > 1 {
+		return route + " (" + name + ")"
+	}
+	return route
 }
 
 // shortRoute returns a route without its query, which may hold the data of users, and cut to longestRoute.

@@ -27,7 +27,8 @@ func savingOfOne(r Run) *savingField {
 	before := policy.Scheduled(r.Goal.Reserved, r.Goal.Before)
 	after := policy.Scheduled(r.Goal.Reserved, result.Settings)
 	s := save(before, after, *cmp.Or(result.Kept, &trial.KeptPods{Before: pods, After: pods}), pricesOf(r.Goal))
-	s.all = s.sentence(pricesOf(r.Goal), result.Launch != nil)
+	byPeak := result.Launch != nil || (result.Peak != nil && !result.Peak.OwnTarget)
+	s.all = s.sentence(pricesOf(r.Goal), byPeak)
 	s.Text = strings.TrimSpace(s.all + " " + dearerBecause(r, s))
 	return &s
 }
@@ -187,10 +188,10 @@ func save(before, after trial.Settings, pods trial.KeptPods, p scenarios.Prices)
 }
 
 // sentence says what the new requests save or add over all replicas.
-func (s savingField) sentence(p scenarios.Prices, isLaunch bool) (text string) {
+func (s savingField) sentence(p scenarios.Prices, byPeak bool) (text string) {
 	over := units.Count(s.Replicas, "replica")
-	if s.ReplicasBefore != s.Replicas && isLaunch {
-		over = fmt.Sprintf("the %s that the launch needs instead of %d", over, s.ReplicasBefore)
+	if s.ReplicasBefore != s.Replicas && byPeak {
+		over = fmt.Sprintf("the %s that the peak needs instead of %d", over, s.ReplicasBefore)
 	} else if s.ReplicasBefore != s.Replicas {
 		over = fmt.Sprintf("the %s that the HPA will keep instead of %d", over, s.ReplicasBefore)
 	}

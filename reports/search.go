@@ -22,6 +22,10 @@ func addSearch(d *document.Document, r Run) {
 	} else if line != "" {
 		d.Why = append(d.Why, line)
 	}
+	if busy := lists.Count(r.Trials, trial.Trial.OnBusyMachine); busy > 0 && result.Verified {
+		d.Why = append(d.Why, fmt.Sprintf("Other work on the machine spoilt %s, and may have raised the CPU usage in others.",
+			units.Count(busy, "trial")))
+	}
 	d.Tables = []document.Table{changesTable(r)}
 	d.Facts = []string{Cost(r), whyDearer(r), reservedFact(r), spareCPUFact(r)}
 	basis := append(derivedSLOs(r), basisFact(r)...)
@@ -45,7 +49,8 @@ func addSearch(d *document.Document, r Run) {
 
 // basisFact says which values of a live workload rest on production too.
 func basisFact(r Run) []string {
-	if result, _ := r.ended(); !result.Verified || r.Origin == nil {
+	result, _ := r.ended()
+	if !result.Verified || r.Origin == nil {
 		return nil
 	}
 	var both []string
@@ -58,7 +63,11 @@ func basisFact(r Run) []string {
 	if len(both) == 0 {
 		return []string{"All values rest on the test alone."}
 	}
-	return []string{"All values rest on the test, and these on production too: " + strings.Join(both, ", ") + "."}
+	source := "production"
+	if result.OnlyTested {
+		source = "the present usage of the live Pods"
+	}
+	return []string{fmt.Sprintf("All values rest on the test, and these on %s too: %s.", source, strings.Join(both, ", "))}
 }
 
 // whyFound is the sentence below the verdict.
@@ -133,7 +142,7 @@ func changesTable(r Run) document.Table {
 	for _, c := range result.Autoscalers {
 		t.Head[0] = "For"
 		for _, v := range lists.Map(c.Values, trial.ChangedValue.AsAbsolute) {
-			add(shortKind(c.Kind)+" "+c.Name, v.Name, cmp.Or(v.From, notSet), v.To, whyChanged(v))
+			add(shortKind(c.Kind)+" "+c.Name, v.Name, cmp.Or(v.From, notSet), v.To, whyChanged(v, result.Peak))
 			t.Essential()
 		}
 	}
@@ -170,9 +179,9 @@ func reasons(r Run) (all []string) {
 		add := func(amount int64, winner string, floors []trial.Floor) {
 			all = append(all, name+winner+".")
 			for _, f := range floors[min(1, len(floors)):] {
-				sentence := "  It covers %s too: %s."
+				sentence := "  Another reason needs only %s: %s."
 				if amount > 0 && f.Amount > amount {
-					sentence = "  It does not cover %s: %s."
+					sentence = "  Another reason needs %s, which is not covered: %s."
 				}
 				all = append(all, fmt.Sprintf(sentence, e.Resource.Text(f.Amount), f.Why))
 			}

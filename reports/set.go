@@ -30,13 +30,15 @@ func ChangeText(c trial.AutoscalerChange) string {
 	return clean(c.Kind + " " + c.Name + ": " + strings.Join(values, ", "))
 }
 
-// whyChanged returns the reason for a new value of an autoscaler, for a table.
-func whyChanged(v trial.ChangedValue) string {
+// whyChanged returns the reason for a new value of an autoscaler, for a table. plan may be nil.
+func whyChanged(v trial.ChangedValue, plan *trial.PeakPlan) string {
 	switch {
 	case v.SameLoad:
 		return "it scales at the same load as today; apply sets it too"
-	case strings.HasSuffix(v.Field, "averageUtilization"):
-		return "a percentage of the new request; apply sets it too"
+	case plan != nil && v.IsBound:
+		return fmt.Sprintf("for the Pods of the peak of %s; apply sets it too", units.Rate(plan.Peak))
+	case plan != nil && plan.OwnTarget && v.OnCPU:
+		return fmt.Sprintf("it adds a Pod at %s per Pod; apply sets it too", units.Rate(plan.AddsAt))
 	}
 	return fitsRequests
 }
@@ -51,15 +53,6 @@ func confirmingLines(r Run) (all []string) {
 		if e.Warm != nil && result.Verified {
 			all = append(all, fmt.Sprintf("The CPU request of %s was not tested as a limit.", e.Container))
 		}
-	}
-	if s := result.ScaleOut; s != nil {
-		text := fmt.Sprintf("A Pod held its SLOs at %s (trial %d)", units.Rate(s.Held), s.Trial)
-		if s.Acts < s.Held {
-			text += fmt.Sprintf(": the HPA has to act by %s, as the load rises until a new Pod is Ready.", units.Rate(s.Acts))
-		} else {
-			text += ": the HPA has to act by then."
-		}
-		all = append(all, text)
 	}
 	if result.Recovery != nil {
 		all = append(all, sentence(fmt.Sprintf("%s (trial %d)", result.Recovery, result.Recovery.Trial)))

@@ -75,7 +75,7 @@ func TrialLine(goal trial.Goal, tr trial.Trial, next *trial.Step, style Style) s
 	return line
 }
 
-// LoadLine is like "200/s → 199/s  p99 12.4 ms", and adds failed hits.
+// LoadLine is like "200/s → 199/s  p99 12.4 ms", and adds failed hits. The figures are those of one second.
 func LoadLine(s trial.Second) string {
 	line := fmt.Sprintf("%s → %s", units.Rate(s.Offered), units.Rate(s.Throughput))
 	if s.P99 != nil {

@@ -202,7 +202,7 @@ func caveats(r Run) (all []caveat) {
 	mayLeak := grows(true, trial.Unclear) && !grows(true, trial.Grows) && !isJudged && soak.Step.PlateauIn == 0
 	add(mayLeak && !looksLevel(r), "a memory leak is not ruled out", "The soak was too short to tell: "+longer+".")
 	add(r.searches() && soak.Verdict.UsedUp != "", "one limit has no headroom", "")
-	add(autoscaling.TargetUntested(r.Trials, result), "the HPA's target is not tested", "")
+	add(isUnjudgedAbovePeak(r), "the load above the peak was not tested", "")
 	add(len(result.Conflicts) > 0 || !r.searches() && r.Compat != nil && r.Compat.Worst() == autoscaling.Error, "the cluster's settings have a conflict", "")
 	add(uncompared(r) != "", "production was not compared", "")
 	if e := r.Envelope; e != nil && drifted(*e) {

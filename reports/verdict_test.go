@@ -61,11 +61,11 @@ func TestDetailsAreInEveryLongFormat(t *testing.T) {
 
 func TestWhatWeakensAVerdictIsInItsFirstLine(t *testing.T) {
 	for want, weaken := range map[string]func(*Run){
-		"a memory leak is not ruled out": func(r *Run) { setGrowth(*r, trial.Unclear) },
-		"memory still grows":             func(r *Run) { setGrowth(*r, trial.Grows) },
-		"only for assumed traffic":       func(r *Run) { r.File.Traffic.Assumed = []string{scenarios.AssumedRate} },
-		"they may be larger than needed": func(r *Run) { r.Result.Result.Outcome = trial.BudgetSpent },
-		"the HPA's target is not tested": func(r *Run) { r.Trials = append(r.Trials, trial.Trial{Step: trial.Step{Purpose: trial.Scaling}}) },
+		"a memory leak is not ruled out":         func(r *Run) { setGrowth(*r, trial.Unclear) },
+		"memory still grows":                     func(r *Run) { setGrowth(*r, trial.Grows) },
+		"only for assumed traffic":               func(r *Run) { r.File.Traffic.Assumed = []string{scenarios.AssumedRate} },
+		"they may be larger than needed":         func(r *Run) { r.Result.Result.Outcome = trial.BudgetSpent },
+		"the load above the peak was not tested": addUnjudgedTrialAbovePeak,
 		"the trial with the autoscalers": func(r *Run) {
 			r.Compat.Coexistence = &autoscaling.Coexistence{Judgement: trial.Fail}
 		},
@@ -112,12 +112,14 @@ func TestATrialHasOneShortLine(t *testing.T) {
 	}
 }
 
+func addUnjudgedTrialAbovePeak(r *Run) {
+	above := trial.Trial{Step: trial.Step{Purpose: trial.Scaling}, Verdict: trial.Verdict{Judgement: trial.Inconclusive}}
+	r.Trials = append(r.Trials, above)
+}
+
 func TestEachTroubleStandsOnce(t *testing.T) {
 	for fact, trouble := range map[string]func(*Run){
-		"HPA": func(r *Run) {
-			r.Trials = append(r.Trials, trial.Trial{Step: trial.Step{Purpose: trial.Scaling}})
-			r.Compat.Findings = []autoscaling.Finding{{Rule: "R5", Severity: autoscaling.Warning, Why: "the HPA is late", Untested: true}}
-		},
+		"above the peak": addUnjudgedTrialAbovePeak,
 		"web-2 was resized": func(r *Run) {
 			r.Compat.Coexistence = &autoscaling.Coexistence{Judgement: trial.Fail,
 				Checks: []autoscaling.Check{{Judgement: trial.Fail, Why: "Pod web-2 was resized"}}}

@@ -113,7 +113,7 @@ func what(g trial.Goal, s trial.Step) string {
 	case s.Purpose == trial.Quota:
 		return "soak with requests as limits"
 	case s.Purpose == trial.Scaling:
-		return "load at which the HPA acts"
+		return "load above the peak"
 	case s.Purpose == trial.Rate:
 		return clean(s.Scenario)
 	case s.Purpose == trial.Hold:
@@ -200,7 +200,10 @@ func replies(r Run) []string {
 		if t.Observation.Load == nil {
 			continue
 		}
-		return lists.Map(t.Observation.Load.Kinds, func(k trial.KindLoad) string { return fmt.Sprintf("%s (trial %d)", clean(k.String()), t.Number) })
+		return lists.Map(t.Observation.Load.Kinds, func(k trial.KindLoad) string {
+			k.Name = routeOf(r, k.Name)
+			return fmt.Sprintf("%s (trial %d)", clean(k.String()), t.Number)
+		})
 	}
 	return nil
 }

@@ -13,6 +13,10 @@ import (
 // BurstFactor is the rate of a burst over the steady rate.
 const BurstFactor = 2
 
+// MostAbovePeak bounds the trial for the loss of a Pod and for an HPA, in times of the highest rate of the file. The
+// dependencies really get that load.
+const MostAbovePeak = 3
+
 // withBurst has the warm-up of the scenario and a steady rate, with a burst of a tenth of its time. Seven tenths are left to recover:
 // with 20% of CPU to spare, the queue of a burst takes four times its length to go.
 func withBurst(s scenarios.Scenario, rate float64) scenarios.Scenario {

@@ -43,7 +43,7 @@ type Goal struct {
 	// DefaultMemoryLimit and DefaultMemoryRequest are the same for memory.
 	DefaultMemoryLimit   scenarios.Bytes `json:"default_memory_limit_bytes,omitempty"`
 	DefaultMemoryRequest scenarios.Bytes `json:"default_memory_request_bytes,omitempty"`
-	// Scalers are the targets of autoscalers on CPU.
+	// Scalers are the targets of autoscalers on CPU. Only the goals of earlier versions have them.
 	Scalers []Scaler `json:"scalers,omitempty"`
 	// Heaps whose ceiling is known. FillsHeaps: the workload obeys Step.FullHeaps.
 	Heaps      []Heap `json:"heaps,omitempty"`

@@ -53,13 +53,16 @@ type Result struct {
 	Leak *Unsettled `json:"leak,omitempty"`
 	// LeakTest is absent unless the search has confirmed values, or has ended for steady growth.
 	LeakTest *LeakTest `json:"leak_test,omitempty"`
-	// Startup, Recovery and ScaleOut are what the confirming trials showed; nil: not measured.
+	// Startup and Recovery are what the confirming trials showed; nil: not measured. Only the results of earlier
+	// versions have ScaleOut.
 	Startup  *Startup  `json:"startup,omitempty"`
 	Recovery *Recovery `json:"recovery,omitempty"`
 	ScaleOut *ScaleOut `json:"scale_out,omitempty"`
 	// Cold is what the start of each container took in the soak, if its CPU is derived.
 	Cold []ColdUse `json:"cold_usage,omitempty"`
-	// Kept is absent without an HPA on CPU.
+	// Peak is absent unless one workload in a cluster was tested for a known peak.
+	Peak *PeakPlan `json:"peak,omitempty"`
+	// Kept is absent unless an HPA on CPU or Peak decides the number of Pods.
 	Kept *KeptPods `json:"pods_at_stated_load,omitempty"`
 	// Launch is absent unless values were confirmed for a launch.
 	Launch *LaunchResult `json:"launch,omitempty"`
@@ -114,6 +117,9 @@ type ChangedValue struct {
 	AbsoluteTo    string `json:"absolute_to,omitempty"`
 	// SameLoad is true if the new target of an HPA acts at the same usage of a Pod as today's.
 	SameLoad bool `json:"same_load,omitempty"`
+	// OnCPU is true for a target on CPU, and IsBound for the minimum and the maximum of an autoscaler.
+	OnCPU   bool `json:"on_cpu,omitempty"`
+	IsBound bool `json:"bound,omitempty"`
 }
 
 // IsAbsolute reports whether an absolute target replaces a percentage.
@@ -127,7 +133,7 @@ func (v ChangedValue) AsAbsolute() ChangedValue {
 	}
 	return ChangedValue{
 		Name: strings.TrimSuffix(v.Name, " in %"), Field: v.AbsoluteField,
-		From: v.From + "%", To: v.AbsoluteTo, SameLoad: v.SameLoad,
+		From: v.From + "%", To: v.AbsoluteTo, SameLoad: v.SameLoad, OnCPU: v.OnCPU,
 	}
 }
 

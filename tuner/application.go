@@ -103,7 +103,6 @@ const (
 	onQuota
 	afterSoak
 	bursting
-	scalingOut
 )
 
 func (m member) stage() int {
@@ -116,7 +115,7 @@ func (m member) stage() int {
 		return burstingFirst
 	}
 	return map[trial.Purpose]int{trial.Begin: beginning, trial.Probe: probing, trial.Room: probing, trial.Quota: onQuota, trial.Shape: afterSoak,
-		trial.Burst: bursting, trial.Scaling: scalingOut}[m.next.Purpose]
+		trial.Burst: bursting}[m.next.Purpose]
 }
 
 // fewer halves the workloads that lower a limit if the last trial failed and nothing named the cause. Those go first that have gone longest

@@ -89,9 +89,6 @@ func (s *search) confirm() trial.Step {
 	if l := s.unprovenInStall(); l != nil {
 		return s.endWithoutSurvival(l)
 	}
-	if step, open := s.scaling(); open {
-		return step
-	}
 	return s.derived()
 }
 

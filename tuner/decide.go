@@ -21,7 +21,6 @@ import (
 //  3. internal/sizing/policy turns all that is known into values.
 //  4. A stall, every scenario, a soak and a burst confirm exactly these values, on fresh replicas. The soak lasts
 //     until the service has settled. If one of them fails, the limit that was hit goes up.
-//  5. With an HPA, one trial shows how late it may act.
 //
 // A trial tries one limit. Those found before it are at their recommended values, the others are ample. Of an application, it tries one
 // limit of each workload.
@@ -89,8 +88,8 @@ func (s *search) next() trial.Step {
 	return s.confirm()
 }
 
-// isToBeRepeated reports whether a trial could not be judged, and another try may do better. The trials for an HPA have
-// their own repeats.
+// isToBeRepeated reports whether a trial could not be judged, and another try may do better. A trial above the peak is
+// no part of the search.
 func isToBeRepeated(t *trial.Trial) bool {
 	return t.Verdict.Judgement == trial.Inconclusive && !t.Verdict.NoStall && t.Step.Purpose != trial.Scaling
 }

@@ -109,7 +109,7 @@ func (s *search) collectedHeaps(step trial.Step) (containers []string) {
 // fullHeaps are the containers whose JVM, if they have one, fills its heap at the start of step: a heap fills sooner or later. Only a soak
 // that reads the live data may have one: otherwise a full heap would hide what grows in it.
 func (s *search) fullHeaps(step trial.Step) (containers []string) {
-	confirms := onTop(step) && step.Purpose != trial.Scaling
+	confirms := onTop(step)
 	for _, l := range s.limits {
 		if l.fills && confirms || l.collects && (l.isTriedBy(step) || slices.Contains(s.collectedHeaps(step), l.Container)) {
 			containers = append(containers, l.Container)

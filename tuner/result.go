@@ -23,11 +23,7 @@ func (s *search) derived() trial.Step {
 	}
 	step := s.end(outcome, why)
 	r := step.Result
-	r.Verified, r.ScaleOut, r.Cold = true, s.scaleOut(), s.coldUses(r.Settings)
-	if s.scaled().unknown() {
-		r.Warnings = append(r.Warnings, "the HPA keeps its target, and with these values it may add Pods too early or too late. "+
-			"Tune again when the cluster is quiet")
-	}
+	r.Verified, r.Cold = true, s.coldUses(r.Settings)
 	for _, t := range r.At(s.trials) {
 		if t.Step.Purpose == trial.Burst && t.Verdict.Judgement == trial.Pass {
 			r.Recovery = trial.RecoveryOf(s.goal, t)

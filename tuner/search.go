@@ -197,3 +197,6 @@ func testable(g trial.Goal, settings trial.Settings) trial.Settings {
 	}
 	return settings
 }
+
+// peakRate returns the highest rate of the file.
+func (s *search) peakRate() float64 { return scenarios.File{Scenarios: s.goal.Scenarios}.PeakRate() }

@@ -24,7 +24,7 @@ func (a *app) capacityCommand() *cobra.Command {
 	var config session.CapacityConfig
 	var maxRate, peak string
 	c := &cobra.Command{
-		Use:   "capacity [deploy/NAME | FILE | URL]",
+		Use:   "capacity [MANIFESTS] [deploy/NAME] | FILE | URL",
 		Short: "Measure how much load one Pod of the present size handles, and suggest an HPA",
 		Long: `Raises the rate until an SLO fails twice or the CPU limit is used up, and then holds a rate just below for a minute.
 It tests the present requests and limits. In a cluster it loads a copy that gets no live traffic, as check does.
@@ -37,10 +37,11 @@ and which HPA or ScaledObject fits.
 Exits 1 if even the lowest rate fails, and 3 if the capacity could not be measured.`,
 		Example: `  plimsoll capacity deploy/web --path /orders
   plimsoll capacity deploy/web --peak 2000/s --zones 3         how many Pods for the peak?
+  plimsoll capacity chart/ --path /orders --peak 300/s         a service that is not deployed yet
   plimsoll capacity deploy/web -o hpa > hpa.yaml
   plimsoll capacity -f scenarios.yaml --slo 'p99 < 100ms'
   plimsoll capacity http://127.0.0.1:8080/ --max-rate 1000/s`,
-		Args: cobra.MaximumNArgs(1),
+		Args: cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			err := cmp.Or(o.complete(&config.Config), parseRate("--max-rate", maxRate, &config.MaxRate),
 				parseRate("--peak", peak, &config.Peak))
@@ -63,6 +64,7 @@ Exits 1 if even the lowest rate fails, and 3 if the capacity could not be measur
 	f.DurationVar(&config.MaxTime, "max-time", session.DefaultCapacityTime, "time limit for all trials")
 	c.Long += dockerHelp
 	takeDocker(c, &config.Config)
+	takeRelease(c, &config.Config)
 	a.takeArguments(c, &o, &config.Config, arguments.TestOne)
 	shortenHelp(c, "file", "path", "rate", "slo", "output", "max-time", "max-rate", "peak", "zones", "dry-run", "yes")
 	return c
@@ -99,7 +101,7 @@ func capacityFormats() []string {
 func writeAutoscaler(name string, pick func(autoscaling.Combination) *autoscaling.Patch) format {
 	return func(w io.Writer, r reports.Run) error {
 		if r.Autoscalers() == nil {
-			return errors.New("no rate held for a minute, so no autoscaler is suggested")
+			return errors.New("no autoscaler is suggested: the run has confirmed no load for one workload in a cluster")
 		}
 		if slices.Contains(r.File.Traffic.Assumed, scenarios.AssumedPath) {
 			return errors.New("no autoscaler is written: the requests went to the health check, which does less than the service; run it again with --path")

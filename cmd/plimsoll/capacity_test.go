@@ -16,7 +16,7 @@ func TestCapacitySimulated(t *testing.T) {
 		return plimsoll(t, nil, append([]string{"capacity", file, "--report-dir", t.TempDir()}, args...)...)
 	}
 	if got := capacity("--peak", "2000/s", "--zones", "3"); got.Code != 0 || !strings.Contains(got.Out, "One Pod handles ") ||
-		!strings.Contains(got.Out, "A peak of 2000/s needs ") || !strings.Contains(got.Out, "An autoscaler should add Pods at ") {
+		!strings.Contains(got.Out, "A peak of 2000/s needs ") || !strings.Contains(got.Out, "An autoscaler should aim at ") {
 		t.Errorf("%+v", got)
 	}
 	for format, part := range map[string]string{"hpa": "name: cpu", "hpa-hits": "type: Pods", "keda": "kind: ScaledObject", "vpa": "kind: VerticalPodAutoscaler"} {

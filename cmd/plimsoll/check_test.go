@@ -161,7 +161,7 @@ func TestOutputs(t *testing.T) {
 	}
 	log := filepath.Join(dir, "latest", "run.plimsoll")
 	for _, name := range formatNames() {
-		if name == "kubectl" || name == "kustomize" {
+		if name == "kubectl" || name == "kustomize" || name == "hpa" {
 			continue // for objects in a cluster
 		}
 		file := filepath.Join(dir, "out."+name)

@@ -70,13 +70,14 @@ func (a *app) formats(helmPath string) map[string]format {
 
 // formatNames are ascending, and for a search.
 func formatNames() []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys((&app{}).formats(""))), func(name string) bool { return autoscalerFormats()[name] != nil })
+	isForCapacity := func(name string) bool { return name != "hpa" && autoscalerFormats()[name] != nil }
+	return slices.DeleteFunc(slices.Sorted(maps.Keys((&app{}).formats(""))), isForCapacity)
 }
 
 // checkFormats are ascending. A check finds nothing that a patch could apply.
 func checkFormats() []string {
 	return slices.DeleteFunc(formatNames(), func(name string) bool {
-		return slices.Contains([]string{"compose", "patch", "kubectl", "kustomize", "helm-values"}, name)
+		return slices.Contains([]string{"compose", "patch", "kubectl", "kustomize", "helm-values", "hpa"}, name)
 	})
 }
 

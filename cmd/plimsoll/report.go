@@ -34,7 +34,7 @@ With run/NAME it fetches the report of a LoadTestRun from the cluster, and
 writes it into a new folder.
 
 If the latest run has no data for a format, an earlier run is used: the newest tune
-or envelope for -o patch, and the newest capacity or envelope for -o hpa.`,
+or envelope for -o patch, and the newest capacity or envelope for -o keda.`,
 		Example: `  plimsoll report                                       the latest run
   plimsoll report --verbose                             also why each value was chosen
   plimsoll report --latest tune -o json                 the latest tune, whatever ran after it

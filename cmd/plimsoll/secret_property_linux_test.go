@@ -159,7 +159,7 @@ func TestPlantedSecrets(t *testing.T) {
 				t.Fatal(err)
 			}
 			args := []string{command, "-f", g.write(t, "f.yaml", strings.Replace(string(model), "[{name: work, path: /work}]", hits, 1)), "--report-dir", g.dir + "/out"}
-			for _, name := range slices.DeleteFunc(formats, func(f string) bool { return f == "kubectl" || f == "kustomize" }) {
+			for _, name := range slices.DeleteFunc(formats, func(f string) bool { return f == "kubectl" || f == "kustomize" || f == "hpa" }) {
 				args = append(args, "-o", name+"="+g.dir+"/out/"+name)
 			}
 			return plimsoll(t, append(env, "GITHUB_ACTIONS=true", "GITHUB_STEP_SUMMARY="+g.dir+"/out/summary"), args...)

@@ -70,7 +70,7 @@ func holdsNoSecret(t *testing.T, got ran, dir string) int {
 // A planted secret reaches no output of a whole search: not the run log, no report, nothing printed.
 func TestSecretReachesNoOutput(t *testing.T) {
 	dir := t.TempDir()
-	formats := slices.DeleteFunc(formatNames(), func(f string) bool { return f == "kubectl" || f == "kustomize" }) // for objects in a cluster
+	formats := slices.DeleteFunc(formatNames(), func(f string) bool { return f == "kubectl" || f == "kustomize" || f == "hpa" }) // for objects in a cluster
 	got := everyOutput(t, dir, formats, "tune", "-f", secretFile(t, "", ""))
 	if got.Code != 0 {
 		t.Fatalf("exit code %d\n%s%s", got.Code, got.Out, got.Err)

@@ -152,7 +152,8 @@ func (v *view) progress(p runner.Progress) {
 	case p.Second == nil:
 		line += "  " + string(p.Phase)
 	default:
-		line += fmt.Sprintf(" (load %s of %s)  %s", p.Second.At.Truncate(time.Second), p.Planned, reports.LoadLine(*p.Second))
+		line += fmt.Sprintf(" (load %s of %s)  this second: %s",
+			p.Second.At.Truncate(time.Second), p.Planned, reports.LoadLine(*p.Second))
 		line += useLine(p)
 	}
 	v.live(now, line)

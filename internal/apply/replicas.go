@@ -5,7 +5,20 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/trial"
 )
+
+// keepingReplicas returns r without the replicas of its plan if the workload of s has more replicas already.
+func (r Result) keepingReplicas(s autoscaling.Snapshot) Result {
+	found, now := *r.Report.Result.Result, s.Workload.Replicas
+	if found.Peak == nil || found.Peak.ScaledBy != "" || now == nil || *now <= found.Peak.Pods {
+		return r
+	}
+	found.Peak = new(*found.Peak)
+	found.Peak.Replicas = *now
+	r.Report.Result = &trial.Step{Result: &found}
+	return r
+}
 
 // checkReplicas is for a result whose Pods carry the peak only if there are enough of them.
 func (f *Fit) checkReplicas(report reports.Run, s autoscaling.Snapshot) {

@@ -33,6 +33,7 @@ func (r Result) Falls(l trial.Limit, setting string, now trial.Settings, inCheck
 // its other values. The error says that nothing is left to apply. Untested values are left to the caller.
 func (r Result) ForProduction(s autoscaling.Snapshot, now trial.Settings, unmeasured error) (Result, error) {
 	r.unmeasured = unmeasured
+	r = r.keepingReplicas(s)
 	if r.WhyOnlyRaises() == nil {
 		return r, nil
 	}

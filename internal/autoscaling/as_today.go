@@ -126,32 +126,36 @@ func (v view) keepsPoint(m Metric) bool {
 	return v.measured != nil && v.measured.asToday.hpas && v.before.point(m) > 0
 }
 
-// atTodaysPoint acts earlier than today only if a lower limit or a failed trial demands it. Even then it adds no Pods
-// at a load that today's Pods have carried, if the limit allows.
+// carriedBy returns the usage of the containers that m counts up to which the HPA has added no Pod.
+func (a asToday) carriedBy(m Metric) (usage float64) {
+	for l, amount := range a.carried {
+		if l.Resource == m.Resource && m.counts(l.Container) {
+			usage += float64(amount)
+		}
+	}
+	return usage
+}
+
+// tightensLimit reports whether the containers that m counts get a lower limit than today, or their first one.
+func (v view) tightensLimit(m Metric) bool {
+	_, before, _ := v.before.counted(m)
+	_, after, _ := v.after.counted(m)
+	return after > 0 && (before == 0 || after < before)
+}
+
+// atTodaysPoint returns m with the target at which the HPA acts at the same usage as today. The HPA acts earlier only
+// if a lower limit keeps a Pod from reaching that usage.
 func (v view) atTodaysPoint(h HPA, m Metric) Metric {
 	if target, found := v.recordedTarget(h, m); found {
 		m.Utilization = target
 		return m
 	}
 	point := v.pointOf(v.before, m)
-	_, limitBefore, _ := v.before.counted(m)
 	_, limit, _ := v.after.counted(m)
-	tighter := limit > 0 && (limitBefore == 0 || limit < limitBefore)
-	if m.Resource == trial.CPU && (tighter || v.measured.asToday.tooLate) {
-		var carried int64
-		for l, amount := range v.measured.asToday.carried {
-			if l.Resource == m.Resource && m.counts(l.Container) {
-				carried += amount
-			}
-		}
-		point = min(point, max(v.pointOf(v.after, v.fitToTest(h, m)), float64(carried)))
-	}
-	if tighter && unreachable(float64(limit)/point, 1, h.tolerance()) {
+	if v.tightensLimit(m) && unreachable(float64(limit)/point, 1, h.tolerance()) {
 		point = float64(reachableAverage(limit, h.tolerance()))
 	}
-	target := int64(math.Ceil(float64(m.target())*point/v.pointOf(v.after, m) - 1e-9))
-	m.Utilization, m.Average = 0, 0
-	return m.atLeast(target)
+	return m.withTarget(int64(math.Ceil(float64(m.target())*point/v.pointOf(v.after, m) - 1e-9)))
 }
 
 // recordedTarget is the percentage that a saved result has for m, unless somebody has set another since. If half of
@@ -222,8 +226,6 @@ type Move struct {
 	Metric
 	// Before and After are the usage of a Pod at which it is on target; 0: it is on no resource, or can't be read.
 	Before, After float64
-	// Unreachable is true if the new limit keeps the usage so low that the metric never adds a Pod.
-	Unreachable bool
 }
 
 // Counts is true if the metric measures that.
@@ -238,10 +240,8 @@ func Moves(s Snapshot, m *Measured) (h HPA, all []Move) {
 	h = v.scalers[0]
 	fitted, _ := v.fitHPA(h)
 	for i, metric := range h.Metrics {
-		move := Move{Metric: metric, Before: v.pointOf(v.before, metric), After: v.pointOf(v.after, fitted.Metrics[i])}
-		_, limit, _ := v.after.counted(metric)
-		move.Unreachable = limit > 0 && unreachable(float64(limit), move.After, h.tolerance())
-		all = append(all, move)
+		before, after := v.pointOf(v.before, metric), v.pointOf(v.after, fitted.Metrics[i])
+		all = append(all, Move{Metric: metric, Before: before, After: after})
 	}
 	return h, all
 }

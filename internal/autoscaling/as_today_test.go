@@ -48,7 +48,7 @@ func TestARaisedTargetBecomesAbsolute(t *testing.T) {
 	change := Fit(requesting(1000, 80), keepingPoint(530)).Changes[0]
 	want := trial.ChangedValue{
 		Name: "CPU target in %", Field: "spec.metrics[0].resource.target.averageUtilization", From: "80", To: "151",
-		AbsoluteField: "spec.metrics[0].resource.target.averageValue", AbsoluteTo: "800m", SameLoad: true,
+		AbsoluteField: "spec.metrics[0].resource.target.averageValue", AbsoluteTo: "800m", SameLoad: true, OnCPU: true,
 	}
 	if change.Values[0] != want || !strings.Contains(change.Patch, "type: AverageValue") ||
 		strings.Contains(change.Patch, "tilization") {

@@ -2,7 +2,6 @@ package autoscaling
 
 import (
 	"fmt"
-	"math"
 	"strconv"
 	"time"
 
@@ -17,16 +16,17 @@ type Combination struct {
 	Limit  float64 `json:"limit_hits_per_second_per_pod"` // what one Pod can take at the derived limits
 	From   string  `json:"limit_from"`                    // how that is known
 
-	// Target, Min and Max of the HPA; Replicas at the minimum, typical and peak load. All are 0 for a DaemonSet: it has a Pod on each node.
-	Target   float64        `json:"target_hits_per_second_per_pod"`
-	Min      int            `json:"min_replicas"`
-	Max      int            `json:"max_replicas"`
-	Replicas []LoadReplicas `json:"replicas"`
+	// Plan is absent for a DaemonSet, which has a Pod on each node. Target, Min, Max and Replicas follow from Plan.
+	Plan     *trial.PeakPlan `json:"plan,omitempty"`
+	Target   float64         `json:"target_hits_per_second_per_pod"`
+	Min      int             `json:"min_replicas"`
+	Max      int             `json:"max_replicas"`
+	Replicas []LoadReplicas  `json:"replicas"`
 	// QueueLength is how many messages may wait for each Pod of a worker, which gets no HPA; 0 for other workloads.
 	QueueLength int `json:"queue_length_per_pod,omitempty"`
 
-	// Lead is the time until one more Pod serves; nil: no start was measured. FastestRise is what the HPA can follow with Min
-	// replicas. Predictive says it in words.
+	// Lead is the time until one more Pod serves, or nil if no start was measured. Only the results of earlier versions
+	// have FastestRise. Predictive says what load the autoscaler can follow.
 	Lead        *time.Duration `json:"lead_ns"`
 	FastestRise *float64       `json:"fastest_rise_hits_per_second_per_second"`
 	Predictive  string         `json:"predictive,omitempty"`
@@ -57,31 +57,22 @@ type Comparison struct {
 	Text        string `json:"text"`
 }
 
+// BoostGate is the feature gate without which the VPA's webhook refuses an object that has a startupBoost.
+const BoostGate = "CPUStartupBoost"
+
 // HitsMetric may have another name in the custom-metrics API.
 const HitsMetric = "http_requests_per_second"
-
-const (
-	// spareReplicas is the suggested maxReplicas over the replicas for the planned peak.
-	spareReplicas = 1.25
-	// doubling is how fast a load may double if the planned one does not rise.
-	doubling = 10 * time.Minute
-	// leastTarget is that of an HPA over what one Pod can take. Instead of a lower one, there are more replicas.
-	leastTarget = 0.5
-)
 
 // Combine suggests autoscalers; nil if no trial tells what one Pod can take. hits is the name of the metric.
 func Combine(s Snapshot, m *Measured, hits string) *Combination {
 	if m == nil || m.maxHits() == nil || *m.maxHits() <= 0 {
 		return nil
 	}
-	if s.Workload.Replicas != nil && m.Replicas == 1 && !m.all {
-		m = m.Over(*s.Workload.Replicas)
-	}
 	c := Combination{Metric: hits, Limit: *m.maxHits(), From: fmt.Sprintf("held in trial %d; it may handle more", m.Trial)}
 	if m.Knee != nil {
 		c.From = fmt.Sprintf("the knee seen in trial %d", m.KneeTrial)
 	}
-	if s.Workload.Kind != "DaemonSet" {
+	if c.Plan = PlanPeak(s, m); c.Plan != nil {
 		c.scaleOut(s, m)
 	}
 	c.VPA = vpaFor(s, m)
@@ -90,29 +81,21 @@ func Combine(s Snapshot, m *Measured, hits string) *Combination {
 	return &c
 }
 
-// patchedHPAs returns the workload's own HPAs, and then those of KEDA. A suggestion is a patch for the first one.
-func (s Snapshot) patchedHPAs() []HPA {
-	own := ownHPAs(s.HPAs)
-	for _, o := range s.ScaledObjects {
-		own = append(own, o.HPA)
-	}
-	return own
-}
-
-// toleranceOf returns how far above its target the suggested HPA begins to act. A patch keeps the owner's tolerance.
-func toleranceOf(own []HPA) float64 {
-	if len(own) == 0 {
-		return hpaTolerance
-	}
-	return own[0].tolerance()
-}
-
+// scaleOut adds the autoscalers that have the plan.
 func (c *Combination) scaleOut(s Snapshot, m *Measured) {
-	own := s.patchedHPAs()
-	c.setTarget(own, m)
-	c.setBounds(own, s.Workload.Replicas, m)
-	if c.Lead != nil {
-		c.predict(m, toleranceOf(own))
+	planned := *m
+	planned.OfEnvelope = false // a suggestion has the target of the plan
+	v := newView(s, &planned)
+	h := v.scaler()
+	peak, _ := v.decidingPeak(h)
+	c.Target = c.Plan.AddsAt / (1 + peak.Tolerance)
+	c.Min = c.Plan.Min
+	c.Max = max(c.Plan.Max, m.PeakPods)
+	c.Replicas = []LoadReplicas{{"peak", c.Plan.Peak, peak.podsAt(c.Plan.AddsAt, c.Min)}}
+	if m.Startup == nil {
+		c.Notes = append(c.Notes, "no start was measured at these limits, so the target leaves no room for a slow start")
+	} else {
+		c.Lead = new(leadTime(*m.Startup))
 	}
 	var lost string
 	if m.worker != nil {
@@ -126,91 +109,16 @@ func (c *Combination) scaleOut(s Snapshot, m *Measured) {
 	if len(s.ScaledObjects) > 0 || m.worker != nil { // a second HPA would conflict with that of KEDA
 		return
 	}
-	c.OnHits = hpaOn(s, *c, object{"type": "Pods", "pods": object{
-		"metric": object{"name": c.Metric}, "target": object{"type": "AverageValue", "averageValue": rateQuantity(c.Target)}}})
-	if m.CPUPerHit != nil {
-		cpu := quantity(trial.CPU, max(1, int64(*m.CPUPerHit*c.Target*1000)))
-		c.OnCPU = hpaOn(s, *c, object{"type": "Resource", "resource": object{"name": "cpu", "target": object{"type": "AverageValue", "averageValue": cpu}}})
-	}
-}
-
-// setTarget leaves room for the load to rise while one more Pod starts. For a planned rise there are so many replicas at least that half of
-// each Pod is enough for that.
-func (c *Combination) setTarget(own []HPA, m *Measured) {
-	tolerance := toleranceOf(own)
-	c.Min, c.Target = 1, c.Limit/(1+tolerance)
-	if len(own) > 0 {
-		c.Min = max(1, own[0].Min)
-	}
-	if m.Startup == nil {
-		c.Notes = append(c.Notes, "no start was measured at these limits, so the target leaves no room for the time until a new Pod serves")
-		return
-	}
-	c.Lead = new(leadTime(*m.Startup))
-	c.Target = c.Limit / (1 + tolerance + c.Lead.Seconds()/doubling.Seconds())
-	if m.Rise == 0 {
-		return
-	}
-	during, peak := m.Rise*c.Lead.Seconds(), math.MaxInt32
-	if hits := max(m.Loads.Peak, m.StatedPeak); hits > 0 {
-		peak = ReplicasFor(hits, c.Target, 1, math.MaxInt32)
-	}
-	needed := int(math.Ceil(during / (c.Limit * (1 - leastTarget*(1+hpaTolerance)))))
-	least := max(c.Min, needed, ReplicasFor(m.Loads.Minimum, c.Limit, 1, math.MaxInt32))
-	if least < peak {
-		c.Min, c.Target = least, targetHits(c.Limit, m.Rise, least, *c.Lead, tolerance)
-		return
-	}
-	c.Min = max(c.Min, peak)
-	if needed >= peak && peak > 1 {
-		c.Notes = append(c.Notes, fmt.Sprintf("the planned load rises by %s/s in the %s until one more Pod serves, so minReplicas is what the peak needs; fewer will do if you scale ahead of it by schedule",
-			units.Number(during), units.Time(*c.Lead)))
-	}
-}
-
-// setBounds for the least load, and a quarter above the peak, or what runs now if that is more: the planned load may be a guess. A flat
-// load says nothing of quiet hours, so half of it is the least. An existing autoscaler keeps its own if they are wide enough.
-func (c *Combination) setBounds(own []HPA, now *int, m *Measured) {
-	c.Max = max(1, m.PeakPods)
-	if now != nil {
-		c.Max = max(c.Max, *now)
-	}
-	for _, at := range []struct {
-		name string
-		hits float64
-	}{{"minimum", m.Loads.Minimum}, {"typical", m.Loads.Typical}, {"peak", max(m.Loads.Peak, m.StatedPeak)}} {
-		if at.hits <= 0 {
-			continue
-		}
-		n := ReplicasFor(at.hits, c.Target, 1, math.MaxInt32)
-		c.Replicas = append(c.Replicas, LoadReplicas{at.name, at.hits, n})
-		c.Max = max(c.Max, int(math.Ceil(spareReplicas*float64(n))))
-		if at.name == "minimum" && len(own) == 0 {
-			if m.Loads.Minimum == m.Loads.Peak {
-				n = (n + 1) / 2
-			}
-			c.Min = max(c.Min, n)
-		}
-	}
-	if len(own) > 0 {
-		c.Max = max(own[0].Max, c.Max)
-	}
-	c.Max = max(c.Max, c.Min+1)
-}
-
-func (c *Combination) predict(m *Measured, tolerance float64) {
-	c.FastestRise = new(fastestRise(c.Limit, c.Target, c.Min, *c.Lead, tolerance))
-	c.Predictive = fmt.Sprintf("One more Pod is Ready %s after the load rises (metric %s, sync %s, start %s). With %s the suggested HPA can follow a load that rises by %s/s each minute",
-		units.Time(*c.Lead), units.Time(metricsAge), units.Time(hpaSync), units.Startup(*m.Startup), units.Count(c.Min, "Pod"), units.Number(60**c.FastestRise))
+	target := object{"type": "AverageValue", "averageValue": rateQuantity(c.Target)}
+	c.OnHits = hpaOn(s, *c, object{"type": "Pods", "pods": object{"metric": object{"name": c.Metric}, "target": target}})
 	switch {
-	case len(c.Replicas) > 0 && c.Min >= c.Replicas[len(c.Replicas)-1].Replicas:
-		c.Predictive += "; the planned peak needs no more Pods"
-	case m.Rise > 0:
-		c.Predictive += fmt.Sprintf("; the planned load rises by %s/s each minute, so scaling must begin %s/s before the Pods are full", units.Number(60*m.Rise), units.Number(m.Rise*c.Lead.Seconds()))
-	default:
-		c.Predictive += fmt.Sprintf("; the planned load does not rise, so there is room for it to double in %s", units.Time(doubling))
+	case c.Plan.OwnTarget:
+		fitted, _ := v.fitHPA(h)
+		c.OnCPU = mergePatch(h.Ref, object{"minReplicas": c.Min, "maxReplicas": c.Max, "metrics": written(fitted)})
+	case c.Plan.TargetCPU > 0:
+		onCPU := Metric{Type: ResourceMetric, Resource: trial.CPU, Target: AverageValue}
+		c.OnCPU = hpaOn(s, *c, onCPU.withTarget(max(int64(c.Plan.TargetCPU), 1)).write("HorizontalPodAutoscaler"))
 	}
-	c.Predictive += fmt.Sprintf(". Replicas stay between %d and %d.", c.Min, c.Max)
 }
 
 // rateQuantity rounds down, to scale out early.
@@ -273,7 +181,11 @@ func OffVPA(w Ref, policies []map[string]any, boost map[string]any) *Patch {
 	if boost != nil {
 		spec["startupBoost"] = boost
 	}
-	return newPatch(Create, Ref{"autoscaling.k8s.io/v1", "VerticalPodAutoscaler", w.Namespace, w.Name}, spec)
+	patch := newPatch(Create, Ref{"autoscaling.k8s.io/v1", "VerticalPodAutoscaler", w.Namespace, w.Name}, spec)
+	if boost != nil {
+		patch.YAML = "# startupBoost needs the VPA's feature gate " + BoostGate + ".\n" + patch.YAML
+	}
+	return patch
 }
 
 // Compare compares VPAs without their policies with what was tested.

@@ -7,32 +7,10 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"time"
 
-	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
-
-// WithScalers tells a search what acts on its workload.
-func WithScalers(g trial.Goal, s Snapshot) trial.Goal {
-	g.Scalers = nil
-	newView(s, nil).eachResourceMetric(func(h HPA, _ int, m Metric) {
-		if m.Resource != trial.CPU {
-			return
-		}
-		scaler := trial.Scaler{Container: m.Container, Tolerance: h.tolerance(), Window: h.upWindow(), Delay: leadTime(0) + h.upWindow(),
-			Rise: riseOf(g.Scenarios) / float64(max(g.Replicas, 1))}
-		if m.Target == Utilization {
-			scaler.Utilization = float64(m.Utilization) / 100 * (1 + h.tolerance())
-		} else {
-			scaler.Average = scenarios.MilliCPU(float64(m.Average) * (1 + h.tolerance()))
-		}
-		g.Scalers = append(g.Scalers, scaler)
-	})
-	defaults := admitted(scenarios.Resources{}, s.LimitRanges)
-	g.DefaultCPULimit, g.DefaultMemoryLimit = defaults.CPULimit, defaults.MemoryLimit
-	g.DefaultMemoryRequest = defaults.MemoryRequest
-	return g
-}
 
 // Set is what the autoscalers need to work with derived settings, and what the rules find once they have it.
 type Set struct {
@@ -41,8 +19,8 @@ type Set struct {
 	Report    Report
 }
 
-// Fit changes only what has to change: a target that usage can't reach, that no trial has shown to be early enough, or that would keep
-// more Pods than the stated load needs; an HPA that cold Pods would drive up; and a VPA that would undo the settings.
+// Fit returns the changes that the autoscalers need with the measured values. An HPA gets the target and the bounds of
+// the plan for the peak, and a VPA no longer undoes the values.
 func Fit(s Snapshot, m *Measured) Set {
 	var set Set
 	v := newView(s, m)
@@ -88,39 +66,42 @@ func changeOf(p *Patch, values []trial.ChangedValue) trial.AutoscalerChange {
 	return trial.AutoscalerChange{APIVersion: o.APIVersion, Kind: o.Kind, Namespace: o.Namespace, Name: o.Name, Values: values, Patch: p.YAML}
 }
 
+// fitHPA returns h as Fit leaves it, and the change that leads there.
 func (v view) fitHPA(h HPA) (HPA, trial.AutoscalerChange) {
 	var values []trial.ChangedValue
-	actsEarlier := !v.measured.asToday.hpas // else cold Pods drive it no more than today
-	h.Metrics = slices.Clone(h.Metrics)
+	next := h
+	next.Metrics = slices.Clone(h.Metrics)
 	for i, m := range h.Metrics {
 		fitted := v.fitMetric(h, m)
-		actsEarlier = actsEarlier || v.pointOf(v.after, fitted)+1 < v.pointOf(v.before, m)
-		if fitted.Utilization != m.Utilization || fitted.Average != m.Average {
-			value := trial.ChangedValue{Name: m.Resource.Name() + " target", From: m.value(), To: fitted.value()}
-			if m.Target == Utilization {
-				value.Name += " in %"
-			}
-			value.SameLoad = v.actsAsToday(m, fitted)
-			value.Field = h.fieldOf(i)
-			if v.wouldScaleIn(h, m, fitted) {
-				fitted = v.absolute(h, m, fitted)
-			}
-			fitted.Written = fitted.write(h.Kind)
-			h.Metrics[i] = fitted
-			if fitted.Target != m.Target {
-				value.AbsoluteField = h.fieldOf(i)
-				value.AbsoluteTo = fitted.value()
-			}
-			values = append(values, value)
+		if fitted.target() == m.target() {
+			continue
 		}
+		value := trial.ChangedValue{
+			Name: m.Resource.Name() + " target", Field: h.fieldOf(i), From: m.value(), To: fitted.value(),
+			SameLoad: v.actsAsToday(m, fitted), OnCPU: m.Resource == trial.CPU,
+		}
+		if m.Target == Utilization {
+			value.Name += " in %"
+		}
+		if v.wouldScaleIn(h, m, fitted) {
+			fitted = v.absolute(h, m, fitted)
+		}
+		fitted.Written = fitted.write(h.Kind)
+		next.Metrics[i] = fitted
+		if fitted.Target != m.Target {
+			value.AbsoluteField = next.fieldOf(i)
+			value.AbsoluteTo = fitted.value()
+		}
+		values = append(values, value)
 	}
 	spec := object{}
 	if len(values) > 0 {
-		spec = metricsSpec(h, written(h))
+		spec = metricsSpec(next, written(next))
 	}
-	if window, was := v.coldWindow(h), int(h.upWindow().Seconds()); window > was && actsEarlier {
+	window, was := v.coldWindow(next), int(h.upWindow().Seconds())
+	if window > was && v.mayWait(h, time.Duration(window)*time.Second) {
 		behavior := *cmp.Or(h.Behavior, new(DefaultBehavior()))
-		behavior.Up.Window, h.Behavior = window, &behavior
+		behavior.Up.Window, next.Behavior = window, &behavior
 		field, change := "behavior.scaleUp.stabilizationWindowSeconds", object{"behavior": object{"scaleUp": object{"stabilizationWindowSeconds": window}}}
 		if h.ByKEDA() {
 			field, change = "advanced.horizontalPodAutoscalerConfig."+field, object{"advanced": object{"horizontalPodAutoscalerConfig": change}}
@@ -128,7 +109,35 @@ func (v view) fitHPA(h HPA) (HPA, trial.AutoscalerChange) {
 		maps.Copy(spec, change)
 		values = append(values, trial.ChangedValue{Name: "scale-up window in s", Field: "spec." + field, From: strconv.Itoa(was), To: strconv.Itoa(window)})
 	}
-	return h, changeOf(mergePatch(h.Ref, spec), values)
+	next.Min, next.Max = v.boundsFor(h)
+	raise := func(key string, from, to int) {
+		if to > from {
+			spec[key] = to
+			values = append(values, trial.ChangedValue{
+				Name: key, Field: "spec." + key, From: strconv.Itoa(from), To: strconv.Itoa(to), IsBound: true,
+			})
+		}
+	}
+	minKey, maxKey := h.boundKeys()
+	raise(minKey, h.Min, next.Min)
+	raise(maxKey, h.Max, next.Max)
+	return next, changeOf(mergePatch(h.Ref, spec), values)
+}
+
+// boundsFor returns the minimum and the maximum that h needs for the peak of a search. Neither is lower than today.
+func (v view) boundsFor(h HPA) (least, most int) {
+	if v.measured.sharedBy == 0 || !v.knowsPassedLoad() {
+		return h.Min, h.Max
+	}
+	peak, _ := v.decidingPeak(h)
+	plan := peak.Plan()
+	switch {
+	case plan.OwnTarget:
+		return plan.Min, plan.Max
+	case plan.Pods > h.Max:
+		return h.Min, plan.Max
+	}
+	return h.Min, h.Max
 }
 
 func (m Metric) value() string {
@@ -138,21 +147,52 @@ func (m Metric) value() string {
 	return strconv.Itoa(m.Utilization)
 }
 
-// fitMetric fits a target to the test, and then raises it so that the HPA adds no Pods under production's usage.
+// fitMetric returns m with the target that Fit gives it. An envelope has chosen its replicas by itself.
 func (v view) fitMetric(h HPA, m Metric) Metric {
-	request, _, missing := v.after.counted(m)
-	if !m.onResource() || m.Target == Value || m.Target == Utilization && (len(missing) > 0 || request == 0) {
-		return m
+	if v.measured.OfEnvelope {
+		return v.wantedMetric(h, m)
 	}
-	if v.keepsPoint(m) {
-		return v.atTodaysPoint(h, m)
-	}
-	return v.fitToTest(h, m).atLeast(v.targetForProduction(h, m))
+	return v.plannedMetric(h, m)
 }
 
-// fitToTest raises a target on CPU to what a warm Pod uses at the stated load, and lowers it to what a trial has
-// shown. A target on memory follows its request, which is now what a Pod uses.
-func (v view) fitToTest(h HPA, m Metric) Metric {
+// plannedMetric returns m with the target of the plan for the peak, or with the wanted target if there is no plan.
+func (v view) plannedMetric(h HPA, m Metric) Metric {
+	peak, scales := v.peakFor(h, m)
+	if !scales {
+		return v.wantedMetric(h, m)
+	}
+	plan := peak.Plan()
+	return m.withTarget(cmp.Or(int64(plan.TargetPercent), int64(plan.TargetCPU)))
+}
+
+// wantedMetric returns m with the target that means for the new values what the owner's target means for today's.
+func (v view) wantedMetric(h HPA, m Metric) Metric {
+	switch {
+	case v.after.point(m) == 0:
+		return m
+	case v.keepsPoint(m):
+		return v.atTodaysPoint(h, m)
+	}
+	return v.withinReach(h, v.forLowerRequest(m)).atLeast(v.targetForProduction(h, m))
+}
+
+// forLowerRequest raises a percentage of a CPU request that falls, because the HPA would otherwise add Pods. The HPA
+// then acts at no higher usage than the owner has set, and at no higher usage than a Pod has at the stated load.
+func (v view) forLowerRequest(m Metric) Metric {
+	request, _, _ := v.after.counted(m)
+	point := v.before.point(m)
+	if m.Resource != trial.CPU || m.Target != Utilization || point <= v.after.point(m) {
+		return m
+	}
+	if used := v.measured.atStatedLoad(m).p95; used > 0 {
+		point = min(point, used)
+	}
+	return m.atLeast(int64(math.Ceil(100*point/float64(request) - 1e-9)))
+}
+
+// withinReach lowers a target that the new limit keeps a Pod from reaching. A target on memory follows its request,
+// which is now what a Pod uses.
+func (v view) withinReach(h HPA, m Metric) Metric {
 	request, limit, _ := v.after.counted(m)
 	tolerance, fitted := h.tolerance(), m
 	switch highest := maxUtilization(limit, request); {
@@ -165,37 +205,10 @@ func (v view) fitToTest(h HPA, m Metric) Metric {
 		fitted.Utilization = reachableTarget(highest, tolerance)
 	}
 	used, known := v.measured.used(m)
-	switch {
-	case !known:
-	case m.Resource == trial.Memory:
-		if (float64(fitted.Average)+float64(fitted.Utilization)*float64(request)/100)*(1+tolerance) < used {
-			return m // more Pods would hold no less each, so the HPA would add them without end
-		}
-	case v.measured.scaleOut != nil:
-		least, most := v.targetRange(h, m, used, limit)
-		if m.Target == AverageValue {
-			fitted.Average = max(1, min(max(fitted.Average, int64(math.Ceil(least))), int64(most)))
-		} else {
-			fitted.Utilization = max(1, min(max(fitted.Utilization, int(math.Ceil(100*least/float64(request)))), int(math.Floor(100*most/float64(request)))))
-		}
+	if known && m.Resource == trial.Memory && v.after.point(fitted)*(1+tolerance) < used {
+		return m // more Pods would hold no less each, so the HPA would add them without end
 	}
 	return fitted
-}
-
-// targetRange is in millicores. Below least the HPA keeps more Pods than the stated load needs; above most it acts later than a trial has
-// covered. used is of that trial.
-func (v view) targetRange(h HPA, m Metric, used float64, limit int64) (least, most float64) {
-	stated, shown := v.measured.atStatedLoad(m), v.measured.scaleOut
-	if stated.perHit > 0 { // the Pods of the trial were cold
-		used = min(used, stated.perHit*shown.Held)
-	}
-	if stated.warm {
-		least = stated.p95
-	}
-	if limit > 0 {
-		least = min(least, float64(reachableAverage(limit, h.tolerance())))
-	}
-	return least, used * shown.Acts / shown.Held / (1 + h.tolerance())
 }
 
 // fitVPA returns a as patchVPA leaves it.

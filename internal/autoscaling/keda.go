@@ -47,7 +47,7 @@ func scaledObject(s Snapshot, c Combination, m *Measured) (_ *Patch, lost string
 		// Pods that are not busy give 0. Only a lost series gives no result.
 		query := fmt.Sprintf("(clamp_max(%[1]s / %[2]s, %[3]s) and avg(%[4]s) > %[5]s) or 0 * (avg(%[4]s) <= %[5]s)", p99,
 			strconv.FormatFloat(m.Slow.SLO.Seconds(), 'f', -1, 64), units.Number(mostSlow*m.Slow.threshold()), hits,
-			units.Number(c.Target*(1+toleranceOf(s.patchedHPAs()))))
+			units.Number(c.Plan.AddsAt))
 		triggers = append(triggers, prometheusTrigger("Value", query, m.Slow.threshold()))
 	}
 	return scaledObjectWith(s, c, triggers)

@@ -1,8 +1,6 @@
 package autoscaling
 
 import (
-	"cmp"
-	"math"
 	"strconv"
 
 	"github.com/plimsoll/plimsoll/trial"
@@ -22,27 +20,35 @@ func CPUForEachPod(s Snapshot) (millicores int64, least int) {
 	return millicores, least
 }
 
-// PodUsage returns what each container of a Pod used at the stated load, in millicores or bytes. An amount that was
-// not measured is NaN.
-func (m *Measured) PodUsage() map[trial.Limit]float64 {
-	usage := map[trial.Limit]float64{}
-	for _, c := range m.Settings {
-		for _, r := range both {
-			used := m.tested(c.Container, r)
-			usage[trial.Limit{Container: c.Container, Resource: r}] = cmp.Or(used, math.NaN())
+// ForLaunch returns how many Pods the plan gives a launch, how many Pods the HPA would run, and what caps their number.
+func ForLaunch(s Snapshot, m *Measured, plan trial.PeakPlan) trial.LaunchResult {
+	l := trial.LaunchResult{Pods: plan.Pods, ScaledBy: plan.ScaledBy}
+	l.Caps, l.Unread = podCaps(s, m, plan.Pods)
+	scalers := newView(s, m).scalers
+	if len(scalers) == 0 {
+		return l
+	}
+	h := scalers[0]
+	l.HPA = &trial.LaunchHPA{Object: h.Ref.String(), Pods: max(h.Min, 1)}
+	l.HPA.MinimumField, _ = h.boundKeys()
+	if plan.OwnTarget {
+		l.HPA.Pods = plan.Pods
+	}
+	for _, metric := range h.Metrics {
+		if !metric.onResource() {
+			l.HPA.Unknown = append(l.HPA.Unknown, metric.Name)
 		}
 	}
-	return usage
+	return l
 }
 
-// PodCaps returns the HPAs' maximums and the quotas that bound the number of Pods with the derived values, each with
+// podCaps returns the HPAs' maximums and the quotas that bound the number of Pods with the derived values, each with
 // the value that would allow pods. unread names the kinds of object that may have such a bound, and could not be read.
-func PodCaps(s Snapshot, m *Measured, pods int) (caps []trial.PodCap, unread []string) {
+func podCaps(s Snapshot, m *Measured, pods int) (caps []trial.PodCap, unread []string) {
 	v := newView(s, m)
 	for _, h := range v.scalers {
-		caps = append(caps, trial.PodCap{
-			Object: h.Ref.String(), Field: "maximum", Pods: h.Max, Needed: strconv.Itoa(pods),
-		})
+		_, most := v.boundsFor(h)
+		caps = append(caps, trial.PodCap{Object: h.Ref.String(), Field: "maximum", Pods: most, Needed: strconv.Itoa(pods)})
 	}
 	v.eachCounted(func(q Quota, i QuotaItem, perPod int64, _ string) {
 		if perPod > 0 {

@@ -145,12 +145,15 @@ func (m Metric) target() int64 {
 	return m.Average
 }
 
-// atLeast raises the target of m to least.
-func (m Metric) atLeast(least int64) Metric {
+// withTarget returns m with another percentage or average value.
+func (m Metric) withTarget(target int64) Metric {
 	if m.Target == Utilization {
-		m.Utilization = max(m.Utilization, int(least))
+		m.Utilization = int(target)
 	} else {
-		m.Average = max(m.Average, least)
+		m.Average = target
 	}
 	return m
 }
+
+// atLeast raises the target of m to least.
+func (m Metric) atLeast(least int64) Metric { return m.withTarget(max(m.target(), least)) }

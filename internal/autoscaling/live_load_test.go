@@ -22,12 +22,13 @@ func lighterTest(tested, live float64, limit scenarios.MilliCPU) *Measured {
 	soak.Observation.Live = []trial.LiveUse{{Limit: cpu, Kind: trial.LiveUsage, Amount: int64(live)}}
 	result := trial.Result{
 		Settings: settings,
-		ScaleOut: &trial.ScaleOut{Trial: 1, Held: 100, Acts: 100},
 		Evidence: []trial.Evidence{
 			{Limit: cpu, Warm: &trial.WarmUse{Mean: tested / 1000, P95: tested / 1000, Rate: 100}},
 		},
 	}
-	return FromTrials(scenarios.File{}, []trial.Trial{soak}, result)
+	m := FromTrials(scenarios.File{}, []trial.Trial{soak}, result)
+	m.StatedPeak = 400
+	return m
 }
 
 // fittedTarget is that of the first metric after Fit, as a percentage.
@@ -42,7 +43,7 @@ func fittedTarget(s Snapshot, m *Measured) int {
 func TestTheTargetFollowsTheUsageThatSetTheRequest(t *testing.T) {
 	s, m := app().limits(1000, 0, 256*mi, 256*mi).hpa(trial.CPU, 70), lighterTest(470, 680, 0)
 	// 680m of 720m
-	target, kept := fittedTarget(s, m), KeptPods(s, m, 4)
+	target, kept := fittedTarget(s, m), KeptPods(s, m)
 	if target != 95 || *kept != (trial.KeptPods{Before: 4, After: 4}) {
 		t.Errorf("a target of %d%%, %+v", target, kept)
 	}
@@ -58,9 +59,9 @@ func TestTheTargetFollowsTheUsageThatSetTheRequest(t *testing.T) {
 
 func TestAnHPAThatIsBehindActsNoLaterThanToday(t *testing.T) {
 	s, m := app().limits(1000, 0, 256*mi, 256*mi).hpa(trial.CPU, 50), lighterTest(300, 950, 0)
-	// It wants 4 × 950m ÷ 500m Pods, before and after.
-	target, kept := fittedTarget(s, m), KeptPods(s, m, 4)
-	if target != 50 || *kept != (trial.KeptPods{Before: 8, After: 8}) {
+	// With its tolerance, it wants at least 4 × 950m ÷ 550m Pods, before and after.
+	target, kept := fittedTarget(s, m), KeptPods(s, m)
+	if target != 50 || *kept != (trial.KeptPods{Before: 7, After: 7}) {
 		t.Errorf("a target of %d%%, %+v", target, kept)
 	}
 }
@@ -99,9 +100,9 @@ func TestAResultAddsNoPodsInProduction(t *testing.T) {
 			s := app().limits(request, 0, 256*mi, 256*mi).hpa(trial.CPU, target)
 			request, target = m.Settings[0].CPURequest, fittedTarget(s, m)
 			after := desired(4, live, float64(request)*float64(target)/100, hpaTolerance)
-			if after > max(pods, 4) || KeptPods(s, m, 4).After < after {
+			if after > max(pods, 4) || KeptPods(s, m).After < after {
 				t.Fatalf("round %d: %vm of %v at %d%% is %d Pods; predicted: %+v",
-					round, live, request, target, after, KeptPods(s, m, 4))
+					round, live, request, target, after, KeptPods(s, m))
 			}
 		}
 	}

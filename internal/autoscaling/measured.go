@@ -16,7 +16,7 @@ type Measured struct {
 	Replicas int            `json:"replicas"` // under test
 	// Standard is that of the search; nil if the user gave SLOs.
 	Standard *trial.Standard `json:"-"`
-	// HitsPerPod, CPUPerHit (core-seconds, all containers) and P99 are of Trial, which passed at Settings: the one for an HPA, else the soak.
+	// HitsPerPod, CPUPerHit (core-seconds, all containers) and P99 are of Trial, which passed at Settings.
 	HitsPerPod *float64       `json:"hits_per_second_per_pod"`
 	CPUPerHit  *float64       `json:"cpu_seconds_per_hit"`
 	P99        *time.Duration `json:"p99_ns"`
@@ -31,15 +31,14 @@ type Measured struct {
 	Slow *Slow `json:"slow,omitempty"`
 	// worker is nil unless the workload reads a queue.
 	worker *worker
-	// all: Loads and Rise are already those of all replicas.
-	all bool
+	// OfEnvelope is true if the number of replicas was searched together with Settings.
+	OfEnvelope bool `json:"-"`
 	// advice passed a soak at Settings.
 	advice []trial.RuntimeAdvice
-	// use is of Trial. scaleOut is set if that is the one which shows how late an HPA may act.
-	use      []trial.ContainerUse
-	scaleOut *trial.ScaleOut
-	// untested is TargetUntested.
-	untested bool
+	// use is what the containers used in the soak, or else in Trial.
+	use []trial.ContainerUse
+	// triedMore is true if a trial above the stated load has passed or failed, and untested if none could be judged.
+	triedMore, untested bool
 	// stated is the CPU at the stated load, and cold that of new Pods whose request follows it.
 	stated []statedUse
 	cold   []trial.ColdUse
@@ -52,21 +51,21 @@ type Measured struct {
 	// injected containers are in the live Pods, and not in Settings. Only a proposal knows them.
 	injected         []string
 	injectedRequests scenarios.Resources
-	// Rise is the steepest planned rise, over all replicas.
-	Rise  float64 `json:"rise_hits_per_second_per_second"`
-	Loads Loads   `json:"loads"`
+	Loads            Loads `json:"loads"`
 	// StatedPeak is what the user says that all Pods get, in hits per second; 0: nothing.
 	StatedPeak float64 `json:"stated_peak_hits_per_second,omitempty"`
+	// sharedBy is the number of Pods among which a search has shared StatedPeak. It is 0 for other runs.
+	sharedBy int
 	// PeakPods carry that peak if a Pod or a zone fails; 0: not known.
 	PeakPods int `json:"-"`
 }
 
-// Over is m with the load of all replicas, after a test of one with its share.
-func (m Measured) Over(replicas int) *Measured {
-	n := float64(max(replicas, 1))
-	m.all, m.Replicas, m.Rise = true, max(replicas, 1), m.Rise*n
-	m.Loads = Loads{m.Loads.Minimum * n, m.Loads.Typical * n, m.Loads.Peak * n}
-	return &m
+// SetPeak says what all Pods together get at the peak of a search, in hits per second.
+func (m *Measured) SetPeak(load float64) {
+	if m.Loads.Peak > 0 {
+		m.StatedPeak = load
+		m.sharedBy = int(math.Round(load / m.Loads.Peak * float64(m.Replicas)))
+	}
 }
 
 // Loads are planned rates over all replicas.
@@ -78,13 +77,7 @@ type Loads struct {
 
 // NewMeasured has the planned loads, and no trial yet.
 func NewMeasured(settings trial.Settings, replicas int, planned []scenarios.Scenario) *Measured {
-	return &Measured{Settings: settings, Replicas: replicas, Loads: loadsOf(planned), Rise: riseOf(planned)}
-}
-
-// TargetUntested is true if values were confirmed, but no trial at the load at which their HPA acts could be judged.
-func TargetUntested(trials []trial.Trial, result trial.Result) bool {
-	return result.Verified && result.ScaleOut == nil &&
-		slices.ContainsFunc(trials, func(t trial.Trial) bool { return t.Step.Purpose == trial.Scaling })
+	return &Measured{Settings: settings, Replicas: replicas, Loads: loadsOf(planned)}
 }
 
 // FromTrials returns nil if nothing was derived.
@@ -94,10 +87,12 @@ func FromTrials(f scenarios.File, trials []trial.Trial, result trial.Result) *Me
 	}
 	m := NewMeasured(result.Settings, max(1, f.Workload.Replicas), f.Scenarios)
 	m.SetTraffic(f)
-	m.advice, m.scaleOut, m.Standard = result.Advice, result.ScaleOut, result.Standard
-	m.untested = TargetUntested(trials, result)
+	m.advice, m.Standard = result.Advice, result.Standard
+	if result.Peak != nil {
+		m.SetPeak(result.Peak.Peak)
+	}
 	if result.Replicas > 0 {
-		m.Replicas, m.all = result.Replicas, true
+		m.Replicas, m.OfEnvelope = result.Replicas, true
 	} else { // with other replicas, a Pod would have another load than it has today
 		m.live, m.kept = liveUsage(trials), keptRequests(result)
 		m.asToday = asTodayIn(trials, result)
@@ -113,12 +108,12 @@ func FromTrials(f scenarios.File, trials []trial.Trial, result trial.Result) *Me
 	at := result.At(trials)
 	m.stated = statedUses(result, at, max(1, f.Workload.Replicas))
 	m.cold = slices.DeleteFunc(slices.Clone(result.Cold), func(c trial.ColdUse) bool {
-		return !m.atStatedLoad(Metric{Type: ContainerResourceMetric, Container: c.Container}).warm
+		isWarm := func(e trial.Evidence) bool { return e.Container == c.Container && e.Warm != nil }
+		return !slices.ContainsFunc(result.Evidence, isWarm)
 	})
 	for _, wanted := range []func(trial.Trial) bool{
 		func(t trial.Trial) bool { return t.Step.Purpose != trial.Burst && t.Step.Purpose != trial.Scaling },
 		func(t trial.Trial) bool { return t.Step.Soak() },
-		func(t trial.Trial) bool { return result.ScaleOut != nil && t.Number == result.ScaleOut.Trial },
 	} {
 		for _, t := range at {
 			if wanted(t) {
@@ -126,8 +121,34 @@ func FromTrials(f scenarios.File, trials []trial.Trial, result trial.Result) *Me
 			}
 		}
 	}
+	if result.Verified && !m.OfEnvelope {
+		m.setPassedLoad(at)
+	}
 	return m
 }
+
+// setPassedLoad takes the most load that a Pod has passed from the trials at confirmed values. Every scenario has
+// passed there. The planned rates count, because the throughput of a trial varies by chance.
+func (m *Measured) setPassedLoad(at []trial.Trial) {
+	pods := float64(m.Replicas)
+	m.Knee = nil
+	if m.Loads.Peak > 0 {
+		m.HitsPerPod = new(m.Loads.Peak / pods)
+	}
+	for _, t := range at {
+		if t.Step.Purpose != trial.Scaling {
+			continue
+		}
+		m.triedMore = m.triedMore || t.Verdict.Judgement != trial.Inconclusive
+		m.untested = !m.triedMore
+		if t.Verdict.Judgement == trial.Pass {
+			m.HitsPerPod, m.Trial = new(t.Step.Rate/pods), t.Number
+		}
+	}
+}
+
+// TriedMore reports whether a trial above the stated load has passed or failed.
+func (m *Measured) TriedMore() bool { return m.triedMore }
 
 func (m *Measured) derives(l trial.Limit) bool {
 	return m.searched == nil || slices.Contains(m.searched, l)
@@ -228,22 +249,6 @@ func judged(s scenarios.Scenario) []scenarios.Stage {
 		}
 	}
 	return nil
-}
-
-// riseOf is (To − From) ÷ For of a stage, A·2π ÷ Period of a sine. Jumps do not count: no autoscaler can be early for them.
-func riseOf(all []scenarios.Scenario) float64 {
-	rise := 0.0
-	for _, s := range all {
-		for _, st := range judged(s) {
-			if st.For > 0 {
-				rise = max(rise, (st.To-st.From)/st.For.Seconds())
-			}
-			if st.Period > 0 {
-				rise = max(rise, st.Amplitude*2*math.Pi/st.Period.Seconds())
-			}
-		}
-	}
-	return rise
 }
 
 // maxHits that one Pod can take: the knee, else what was tested.

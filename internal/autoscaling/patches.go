@@ -109,10 +109,8 @@ func patchResources(w Workload, changed []Container) *Patch {
 
 // patchMaximum returns the patch that sets the most replicas of an autoscaler.
 func patchMaximum(h HPA, most int) *Patch {
-	if h.Kind == "ScaledObject" {
-		return mergePatch(h.Ref, object{"maxReplicaCount": most})
-	}
-	return mergePatch(h.Ref, object{"maxReplicas": most})
+	_, key := h.boundKeys()
+	return mergePatch(h.Ref, object{key: most})
 }
 
 // A list in a patch replaces the whole list. So patchHPA, patchVPA and patchRange make the changes of all rules at once, and no
@@ -175,6 +173,9 @@ func (v view) betterMetric(h HPA, m Metric) Metric {
 		return m
 	}
 	m = v.narrowed(m)
+	if _, scales := v.peakFor(h, m); scales {
+		return v.plannedMetric(h, m)
+	}
 	if m.Target == Utilization {
 		m.Utilization = v.bestTarget(h, m)
 		return m
@@ -182,9 +183,6 @@ func (v view) betterMetric(h HPA, m Metric) Metric {
 	_, limit, _ := v.after.counted(m)
 	if limit > 0 && unreachable(maxUtilization(limit, m.Average), 1, h.tolerance()) {
 		m.Average = reachableAverage(limit, h.tolerance())
-	}
-	if most, ok := v.maxCPU(h, m); ok {
-		m.Average = max(1, min(m.Average, most), v.targetForProduction(h, m))
 	}
 	return m
 }

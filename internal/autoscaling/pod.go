@@ -156,6 +156,15 @@ func WithPod(g trial.Goal, s Snapshot) trial.Goal {
 	return g
 }
 
+// WithDefaults tells a search which values the LimitRanges give to a container that has none.
+func WithDefaults(g trial.Goal, s Snapshot) trial.Goal {
+	defaults := admitted(scenarios.Resources{}, s.LimitRanges)
+	g.DefaultCPULimit = defaults.CPULimit
+	g.DefaultMemoryLimit = defaults.MemoryLimit
+	g.DefaultMemoryRequest = defaults.MemoryRequest
+	return g
+}
+
 // willRequestItsLimits is true if each request that a search derives for a Guaranteed Pod will equal its limit.
 func willRequestItsLimits(g trial.Goal) bool {
 	switch {

@@ -74,9 +74,9 @@ func (c *Combination) onQueue(s Snapshot, m *Measured) (_ *Patch, lost string) {
 		return nil, fmt.Sprintf("this version knows no KEDA trigger for the broker %q", m.worker.Broker)
 	}
 	c.QueueLength = m.worker.length(c.Limit, m.P99)
-	c.Predictive, c.FastestRise = fmt.Sprintf("One Pod works off %s in %s. A queue grows only once the Pods are full, so a faster "+
+	c.Predictive = fmt.Sprintf("One Pod works off %s in %s. A queue grows only once the Pods are full, so a faster "+
 		"rise misses the SLO until more Pods have started: raise minReplicaCount for that.", units.Count(c.QueueLength, "waiting message"),
-		units.Time(time.Duration(float64(c.QueueLength)/c.Limit*float64(time.Second)))), nil
+		units.Time(time.Duration(float64(c.QueueLength)/c.Limit*float64(time.Second))))
 	trigger, threshold := m.worker.trigger(c.QueueLength)
 	if len(s.ScaledObjects) > 0 {
 		var triggers []object

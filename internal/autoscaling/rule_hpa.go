@@ -131,8 +131,7 @@ func unreachableTarget(v view) []Finding {
 	return all
 }
 
-// bestTarget, in percent, keeps the scale-out point, unless usage can't reach it or a Pod can't take it; then it is the largest
-// that works.
+// bestTarget, in percent, keeps the scale-out point, unless usage can't reach it. It is then the largest that works.
 func (v view) bestTarget(h HPA, m Metric) int {
 	target := m.Utilization
 	before, _, _ := v.before.counted(m)
@@ -143,30 +142,7 @@ func (v view) bestTarget(h HPA, m Metric) int {
 	if highest := maxUtilization(limit, request); unreachable(highest, float64(target)/100, h.tolerance()) {
 		target = reachableTarget(highest, h.tolerance())
 	}
-	if most, ok := v.maxCPU(h, m); ok && request > 0 {
-		target = max(1, min(target, int(100*most/request)))
-	}
 	return max(target, int(v.targetForProduction(h, m)))
-}
-
-// maxCPU is the largest mean usage per Pod at which the HPA acts before a Pod is full, and early enough for the planned rise if
-// possible; ok is false if the trials do not tell.
-func (v view) maxCPU(h HPA, m Metric) (millicores int64, ok bool) {
-	if !v.knowsCPUPerHit(m) {
-		return 0, false
-	}
-	hits := *v.measured.maxHits() / (1 + h.tolerance())
-	if v.measured.Startup != nil {
-		if early := targetHits(*v.measured.maxHits(), v.measured.Rise, v.measured.Replicas, leadTime(*v.measured.Startup), h.tolerance()); early > 0 {
-			hits = early
-		}
-	}
-	return int64(math.Floor(hits**v.measured.CPUPerHit*1000 + 1e-6)), true
-}
-
-func (v view) knowsCPUPerHit(m Metric) bool {
-	whole := m.Type == ResourceMetric || len(running(v.next)) == 1
-	return v.measured != nil && m.Resource == trial.CPU && whole && v.measured.maxHits() != nil && v.measured.CPUPerHit != nil && *v.measured.CPUPerHit > 0
 }
 
 // movedScaleOut is R4.
@@ -180,15 +156,15 @@ func movedScaleOut(v view) []Finding {
 			return
 		}
 		r, point := m.Resource, int64(m.Utilization)*before/100
-		best, reason := v.bestTarget(h, m), "keeps the scale-out point"
+		best, reason := v.betterMetric(h, m).Utilization, "keeps the scale-out point"
 		if moved := movedTarget(m.Utilization, before, after); best < moved {
-			reason = fmt.Sprintf("is the most that a Pod can handle; %d%% would keep the scale-out point", moved)
+			reason = fmt.Sprintf("fits the tested load; %d%% would keep the scale-out point", moved)
 			if int64(best) == v.targetForProduction(h, m) {
 				reason = "adds no Pods at what the live Pods use"
 			}
 		}
 		severity := Warning
-		if r == trial.CPU && v.measured.scaleOut != nil && v.fitMetric(h, m).Utilization == m.Utilization { // a trial has shown that this target works
+		if _, scales := v.peakFor(h, m); scales && best == m.Utilization { // the plan for the peak has this target
 			severity = Info
 		}
 		all = append(all, Finding{
@@ -224,55 +200,28 @@ func replicaChange(h HPA, before, after int64) string {
 	return strings.Join(parts, "; ")
 }
 
-// lateScaleOut is R5.
+// lateScaleOut is R5: the plan for the peak has a lower target.
 func lateScaleOut(v view) []Finding {
 	var all []Finding
 	v.eachResourceMetric(func(h HPA, i int, m Metric) {
-		request, _, missing := v.after.counted(m)
-		if !v.knowsCPUPerHit(m) || len(missing) > 0 {
+		peak, scales := v.peakFor(h, m)
+		if !scales || slices.Contains(v.fitted, h.Ref) || v.plannedMetric(h, m).target() >= m.target() {
 			return
 		}
-		if v.keepsPoint(m) && !v.measured.asToday.tooLate && v.measured.Knee == nil { // nothing speaks against it
-			return
+		plan := peak.Plan()
+		passed := "was tested up to"
+		if v.measured.Knee != nil {
+			passed = "keeps up to"
 		}
-		if m.target() <= v.targetForProduction(h, m) { // the live Pods carry that, and a lower target would add Pods
-			return
-		}
-		cores, value := float64(m.Average)/1000, m.Resource.Text(m.Average)
-		if m.Target == Utilization {
-			cores, value = float64(m.Utilization)/100*float64(request)/1000, fmt.Sprint(m.Utilization)
-		}
-		why := v.whyTooLate(h, cores / *v.measured.CPUPerHit)
-		if cores == 0 || why == "" {
-			return
-		}
-		all = append(all, Finding{Severity: Warning, Object: h.Ref, Field: h.fieldOf(i), Value: value, Why: why,
-			Fix: "scale out earlier: lower the target, or raise minReplicas", Patch: v.patchHPA(h),
-			Untested: v.measured.untested && v.measured.Knee == nil})
+		why := fmt.Sprintf("%s adds a Pod at %s per Pod, and a Pod %s %s: a peak of %s needs the next Pod by %s",
+			h.Ref, units.Rate(peak.loadAt(v.pointOf(v.after, m))), passed, units.Rate(plan.Passed),
+			units.Rate(plan.Peak), units.Rate(plan.AddsAt))
+		all = append(all, Finding{
+			Severity: Warning, Object: h.Ref, Field: h.fieldOf(i), Value: m.value(), Why: why,
+			Fix: "scale out earlier: lower the target", Patch: v.patchHPA(h),
+		})
 	})
 	return all
-}
-
-// whyTooLate says why an HPA with this target, in hits per second and Pod, acts too late; "" if it does not.
-func (v view) whyTooLate(h HPA, target float64) string {
-	limit, acts := *v.measured.maxHits(), target*(1+h.tolerance())
-	end := "was tested up to %s/s: whether the SLOs hold until it scales is not known"
-	if v.measured.Knee != nil {
-		end = "keeps up to %s/s: the SLOs are missed before it scales"
-	}
-	if acts > limit*(1+1e-9) {
-		return fmt.Sprintf("%s adds a Pod at %s/s per Pod, and a Pod "+end, h.Ref, units.Number(acts), units.Number(limit))
-	}
-	if v.measured.Startup == nil || v.measured.Rise == 0 {
-		return ""
-	}
-	lead := leadTime(*v.measured.Startup) + h.upWindow()
-	fastest := fastestRise(limit, target, v.measured.Replicas, lead, h.tolerance())
-	if v.measured.Rise <= fastest*(1+1e-9) {
-		return ""
-	}
-	return fmt.Sprintf("%s adds a Pod at %s/s per Pod, and it serves %s later (metric %s, sync %s, start %s): with %s it can follow a rise of %s/s each second, and the load rises by %s",
-		h.Ref, units.Number(acts), units.Time(lead), units.Time(metricsAge), units.Time(hpaSync+h.upWindow()), units.Startup(*v.measured.Startup), units.Count(v.measured.Replicas, "Pod"), units.Number(fastest), units.Number(v.measured.Rise))
 }
 
 // missingRequest is R6.

@@ -76,7 +76,7 @@ func (v view) overriding(a VPA, c Container, movable []string) Finding {
 	f := Finding{Severity: Warning, Object: a.Ref, Field: "spec.updatePolicy.updateMode", Value: string(a.Mode),
 		Fix: "bound it by these requests and limits, with RequestsOnly; or set its mode to Off"}
 	when, effect := "in new Pods", "Pods then differ from their template"
-	if a.evicts() {
+	if a.evicts() || a.Mode == InPlace {
 		when = "in running Pods, once a minute, and in new ones"
 	}
 	if v.derived(c.Name) {

@@ -1,6 +1,7 @@
 // Package autoscaling checks whether settings work together with the autoscalers, disruption budgets, quotas and LimitRanges around
 // a workload. Its 22 rules, R1 to R22, are functions of a Snapshot, which kubernetes/snapshot reads, and of what trials measured.
-// It also suggests autoscalers (Combine), and plans and judges the trial beside them.
+// It also finds the Pods and the HPA that a peak needs (peak.go), suggests autoscalers (Combine), and plans
+// and judges the trial beside them.
 package autoscaling
 
 import (

@@ -65,9 +65,6 @@ func derived(cpuRequest, cpuLimit scenarios.MilliCPU, memoryRequest, memoryLimit
 	}
 }
 
-// rising sets the slope of the planned load.
-func (m *Measured) rising(perSecond float64) *Measured { m.Rise = perSecond; return m }
-
 func (m *Measured) started(after time.Duration) *Measured { m.Startup = &after; return m }
 
 // ruleCase is one snapshot and what one rule says of it. No severity: nothing.
@@ -179,7 +176,7 @@ func TestR4MovedTarget(t *testing.T) {
 		{name: "a lower request", snapshot: wide.hpa(trial.CPU, 60), measured: derived(340, 1000, 256*mi, 256*mi), severity: Warning,
 			why: []string{"from 500m to 340m", "1.47 times", "4 → 6 now", "10 → 15 at maxReplicas, capped at 10", "204m per Pod instead of 300m"}, patch: []string{"averageUtilization: 80"}},
 		{name: "a request within the tolerance", snapshot: wide.hpa(trial.CPU, 60), measured: derived(455, 1000, 256*mi, 256*mi), severity: ""},
-		{name: "just outside", snapshot: wide.hpa(trial.CPU, 60), measured: derived(454, 1000, 256*mi, 256*mi), severity: Warning, why: []string{"4 → 5 now"}},
+		{name: "just outside", snapshot: wide.hpa(trial.CPU, 60), measured: derived(454, 1000, 256*mi, 256*mi), severity: Info, why: []string{"4 → 5 now"}},
 		{name: "an average value does not move", snapshot: wide.averaged(trial.CPU, 300), measured: derived(340, 1000, 256*mi, 256*mi)},
 		{name: "nothing derived", snapshot: wide.hpa(trial.CPU, 60)},
 	})
@@ -199,9 +196,6 @@ func TestR5LateTarget(t *testing.T) {
 		// Room of 100 hits/s: 300m ÷ 1.1 ÷ 500m = 54%
 		{name: "beyond what was tested", snapshot: wide.hpa(trial.CPU, 60), measured: same(), severity: Warning, why: []string{"at 110/s per Pod", "tested up to 100/s"}, patch: []string{"averageUtilization: 54"}},
 		{name: "just within", snapshot: wide.hpa(trial.CPU, 54), measured: same()},
-		// 30% × 500m = 150m = 50 hits/s, acts at 55; lead 35 + 15 + 10 = 60 s; 2 × (100 − 55) ÷ 60 = 1.5/s²
-		{name: "too steep", snapshot: wide.hpa(trial.CPU, 30), measured: same().rising(1.6), severity: Warning, why: []string{"serves 1 min later", "start 10 s", "with 2 Pods it can follow a rise of 1.5/s", "rises by 1.6"}, patch: []string{"averageUtilization: 28"}},
-		{name: "as steep as it can follow", snapshot: wide.hpa(trial.CPU, 30), measured: same().rising(1.5)},
 		{name: "an average value", snapshot: wide.averaged(trial.CPU, 400), measured: same(), severity: Warning, why: []string{"147/s"}},
 		{name: "memory says nothing of requests", snapshot: wide.hpa(trial.Memory, 60), measured: same()},
 	})

@@ -98,17 +98,6 @@ func movedReplicas(n int, before, after int64, tolerance float64) int {
 // leadTime until one more Pod serves. Worked: a Pod that is Ready after 10 s → 60 s.
 func leadTime(startup time.Duration) time.Duration { return metricsAge + hpaSync + startup }
 
-// targetHits is the rate per Pod at which an HPA keeps n Pods at or below limit while one more starts, if the load rises by rise
-// each second. 0 or less: no target is early enough. Worked: 100/s, rising 1/s² over 2 Pods, lead 60 s, tolerance 0.1 → 63.6/s.
-func targetHits(limit, rise float64, n int, lead time.Duration, tolerance float64) float64 {
-	return (limit - rise/float64(n)*lead.Seconds()) / (1 + tolerance)
-}
-
-// fastestRise that an HPA with this target can follow. Worked: 2 Pods, limit 100, target 63.6, lead 60 s → 1/s².
-func fastestRise(limit, target float64, n int, lead time.Duration, tolerance float64) float64 {
-	return max(0, float64(n)*(limit-target*(1+tolerance))/lead.Seconds())
-}
-
 // podsOn empty nodes. Worked: 2 nodes of 2000m, Pods of 600m → 3 each, 6.
 func podsOn(nodes []Node, cpu, memory int64) int {
 	total := 0

@@ -61,12 +61,6 @@ func TestScalingArithmetic(t *testing.T) {
 	if got := leadTime(10 * time.Second); got != time.Minute {
 		t.Errorf("Lead %v, want 1m", got)
 	}
-	target := targetHits(100, 1, 2, time.Minute, 0.1)
-	near(t, "target", target, 63.64)
-	near(t, "fastest rise", fastestRise(100, target, 2, time.Minute, 0.1), 1)
-	if got := fastestRise(100, 95, 2, time.Minute, 0.1); got != 0 {
-		t.Errorf("a target beyond the limit follows %v, want nothing", got)
-	}
 }
 
 func TestShareRoundsUp(t *testing.T) {

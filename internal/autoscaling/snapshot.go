@@ -258,6 +258,14 @@ type HPA struct {
 
 func (h HPA) tolerance() float64 { return *cmp.Or(h.UpTolerance, new(hpaTolerance)) }
 
+// boundKeys returns the keys of the minimum and the maximum in the spec of h.
+func (h HPA) boundKeys() (least, most string) {
+	if h.ByKEDA() {
+		return "minReplicaCount", "maxReplicaCount"
+	}
+	return "minReplicas", "maxReplicas"
+}
+
 // fieldOf returns the path of the target of metric i.
 func (h HPA) fieldOf(i int) string {
 	if h.Kind == "ScaledObject" {

@@ -14,8 +14,8 @@ type statedUse struct {
 	mean, p95 float64
 	// perHit is the mean over the rate of one Pod; 0: not known.
 	perHit float64
-	// known: the usage was measured. warm: the request follows it.
-	known, warm bool
+	// known is true if the usage was measured.
+	known bool
 }
 
 // statedUses are from the soak that the requests follow, or else from the last that passed at the values of the result.
@@ -25,11 +25,14 @@ func statedUses(result trial.Result, at []trial.Trial, replicas int) (all []stat
 		for _, t := range at {
 			if _, cores, known := t.PodUse(c.Container); known && t.Step.Soak() && t.Verdict.Judgement == trial.Pass {
 				use.mean, use.p95, use.known = cores*1000, cores*1000, true
+				if load := t.Observation.Load; load != nil && load.Throughput > 0 {
+					use.perHit = use.mean / load.Throughput * float64(replicas)
+				}
 			}
 		}
 		for _, e := range result.Evidence {
 			if w := e.Warm; w != nil && e.Container == c.Container {
-				use.mean, use.p95, use.known, use.warm = w.Mean*1000, w.P95*1000, true, true
+				use.mean, use.p95, use.known = w.Mean*1000, w.P95*1000, true
 				if w.Rate > 0 {
 					use.perHit = use.mean / w.Rate * float64(replicas)
 				}
@@ -40,7 +43,7 @@ func statedUses(result trial.Result, at []trial.Trial, replicas int) (all []stat
 	return all
 }
 
-// atStatedLoad sums the containers that a metric counts. The sum is warm if one of them is, and has no perHit if one has none.
+// atStatedLoad sums the containers that a metric counts. The sum has no perHit if one container has none.
 // It is empty if the usage of one is not known.
 func (m *Measured) atStatedLoad(by Metric) (sum statedUse) {
 	perHit := true
@@ -49,7 +52,7 @@ func (m *Measured) atStatedLoad(by Metric) (sum statedUse) {
 			if !u.known {
 				return statedUse{}
 			}
-			sum.mean, sum.p95, sum.perHit, sum.warm = sum.mean+u.mean, sum.p95+u.p95, sum.perHit+u.perHit, sum.warm || u.warm
+			sum.mean, sum.p95, sum.perHit = sum.mean+u.mean, sum.p95+u.p95, sum.perHit+u.perHit
 			perHit = perHit && u.perHit > 0
 		}
 	}
@@ -70,47 +73,6 @@ func (p pod) point(m Metric) float64 {
 		return float64(m.Utilization) / 100 * float64(request)
 	}
 	return 0
-}
-
-// kept is how many Pods h keeps at the load that pods share in the test, or at production's if that needs more.
-// It is 0 if h does not scale on CPU, or the usage is not known. Another metric may keep those that there are.
-func (v view) kept(h HPA, p pod, pods int) (n int) {
-	others := false
-	for _, m := range h.Metrics {
-		point, used := p.point(m), v.measured.atStatedLoad(m).mean
-		if point > 0 && used > 0 && m.Resource == trial.CPU {
-			n = max(n, desired(pods, used, point, h.tolerance()))
-		} else {
-			others = true
-		}
-		if live := v.measured.inProduction(m); point > 0 && live > 0 && m.Resource == trial.CPU {
-			n = max(n, desired(v.replicas(), live, point, h.tolerance()))
-		}
-	}
-	switch {
-	case n == 0:
-		return 0
-	case others:
-		n = max(n, pods)
-	}
-	return min(max(n, h.Min), h.Max)
-}
-
-// KeptPods says how many Pods the autoscaler keeps at the stated load, which pods shared in the test: with today's values, and with the
-// derived ones and the changes of Fit. It is nil without an autoscaler on CPU.
-func KeptPods(s Snapshot, m *Measured, pods int) *trial.KeptPods {
-	v := newView(s, m)
-	for _, h := range v.scalers {
-		fitted, _ := v.fitHPA(h)
-		if after := v.kept(fitted, v.after, pods); after > 0 {
-			before := v.kept(h, v.before, pods)
-			if before == 0 { // without a request it has no metric, and does not scale
-				before = pods
-			}
-			return &trial.KeptPods{Before: before, After: after}
-		}
-	}
-	return nil
 }
 
 // longestWindow is the most that the API server takes, in seconds.
@@ -144,6 +106,21 @@ func (v view) coldWindow(h HPA) int {
 	rounds := math.Ceil(float64(pods) / float64(max(v.Workload.MaxSurge.Of(pods), 1)))
 	window := warmAfter + time.Duration(rounds-1)*ready + metricsAge
 	return min(int(math.Ceil(window.Seconds()/hpaSync.Seconds())*hpaSync.Seconds()), longestWindow)
+}
+
+// mayWait reports whether h may get that stabilization window. A lower request has to make cold Pods drive h more than
+// today, and a Pod has to have passed the load that it gets while h waits.
+func (v view) mayWait(h HPA, window time.Duration) bool {
+	peak, m := v.decidingPeak(h)
+	before, _, _ := v.before.counted(m)
+	after, _, _ := v.after.counted(m)
+	if peak.Target == 0 || after >= before {
+		return false
+	}
+	plan := peak.Plan()
+	peak.Window = window
+	actsEarlier := plan.TargetCPU+1 < v.pointOf(v.before, m)
+	return actsEarlier && peak.mostDuringRise(plan.AddsAt, plan.Min) <= plan.Passed*(1+1e-9)
 }
 
 // upWindow is how long h waits before it adds a Pod.

@@ -125,9 +125,7 @@ func (c *climb) runTrials(ctx context.Context, r *run) (Result, error) {
 	file := r.bed.File
 	file.Scenarios = c.planned.Scenarios
 	if m := found.Measured(file, trials, c.OnLatency); m != nil && found.Held {
-		if c.TestsCopy(file.Workload) { // it got its share
-			m = m.Over(r.subject.Pods)
-		}
+		m.StatedPeak = cmp.Or(m.StatedPeak, file.PeakRate()*float64(r.subject.Pods)) // a copy got its share
 		around := r.bed.Snapshot()
 		found.Autoscalers = autoscaling.Combine(around, m, c.HitsMetric)
 		if report.Compat != nil {

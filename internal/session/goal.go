@@ -13,7 +13,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/scenarios"
-	"github.com/plimsoll/plimsoll/trial"
 )
 
 // makeGoal reads production, and makes the header of the run log. That header has the goal, from which later steps
@@ -60,24 +59,19 @@ func (r *run) newHeader() runlog.Header {
 		File:          redact.Value(r.Secrets, r.bed.File),
 		FileSHA256:    r.subject.Hash(),
 		Build:         r.bed.Build,
-		Goal:          r.withScalers(r.bed.Goal),
+		Goal:          r.bed.Goal,
 	}
 	if d := r.bed.Deployed; d != nil {
 		h.Goal.Pods = d.Replicas()
 	}
 	if around := r.bed.Around; around != nil {
+		if r.plan.Search {
+			h.Goal = autoscaling.WithDefaults(h.Goal, *around)
+		}
 		// If this fails, the report says that the autoscalers are not known.
 		h.Around, _ = json.Marshal(redact.Value(r.Secrets, around))
 	}
 	return h
-}
-
-// withScalers returns the goal of a search with the targets of its autoscalers. It returns any other goal unchanged.
-func (r *run) withScalers(goal trial.Goal) trial.Goal {
-	if r.bed.Around == nil || !r.plan.Search {
-		return goal
-	}
-	return autoscaling.WithScalers(goal, *r.bed.Around)
 }
 
 // addMembers gives each workload of an application a run without a log, and completes the header with their goals.
@@ -117,7 +111,6 @@ func (r *run) setLoad(file scenarios.File) {
 	h.FileSHA256 = r.subject.Hash()
 	h.Goal.Traffic = r.bed.Goal.Traffic
 	h.Goal.Scenarios = file.Scenarios
-	h.Goal = r.withScalers(h.Goal)
 	for i, m := range r.members {
 		m.setLoad(file)
 		h.Goal.Application.Workloads[i].Goal.Traffic = h.Goal.Traffic

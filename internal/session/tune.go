@@ -165,6 +165,12 @@ func (c *search) runTrials(ctx context.Context, r *run) (Result, error) {
 	trials, last, err := c.runSearch(ctx, r)
 	values := last.Result
 	r.decideMembers(ctx, values)
+	if err == nil && ctx.Err() == nil {
+		var above *trial.Trial
+		if above, err = r.tryAbovePeak(ctx, &last); above != nil && above.Verdict.Judgement != trial.Pass {
+			trials = append(trials, *above) // the leak test then takes new replicas
+		}
+	}
 	if err == nil {
 		err = r.testForLeaks(ctx, trials, values)
 		last.Reason = values.Why
@@ -237,7 +243,7 @@ func (r *run) decideMembers(ctx context.Context, values *trial.Result) {
 		if part := &values.Parts[i]; part.Outcome != trial.Kept {
 			m.contents.Trials = a.Trials(i, r.contents.Trials)
 			v := m.reviewValues(ctx, m.contents.Trials, part)
-			v.addedPods = m.fitAutoscalers(part, a.Workloads[i].Goal.Pods)
+			v.addedPods = m.fitAutoscalers(part)
 			v.decideValues(part)
 		}
 	}
@@ -248,7 +254,7 @@ func (r *run) decideMembers(ctx context.Context, values *trial.Result) {
 // ended the soak with other settings of the runtimes.
 func (r *run) decideSearch(ctx context.Context, trials []trial.Trial, values *trial.Result) error {
 	v := r.reviewValues(ctx, trials, values)
-	v.addedPods = r.fitAutoscalers(values, max(r.subject.Pods, 1)*r.goal().Replicas)
+	v.addedPods = r.fitAutoscalers(values)
 	warnings, notes := r.remarks()
 	values.Warnings = append(values.Warnings, warnings...)
 	values.Notes = append(values.Notes, notes...)

@@ -5,6 +5,7 @@ import (
 	"encoding/csv"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"path/filepath"
 	"slices"
@@ -96,9 +97,13 @@ func TestLogsOpenWhole(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			wantWholeReport(t, Read(t, name, "report.json"), run, ".compat.")
+			madeAnew := []string{".compat."}
+			for i := range run.Members {
+				madeAnew = append(madeAnew, fmt.Sprintf(".members[%d].compat.combination.", i))
+			}
+			wantWholeReport(t, Read(t, name, "report.json"), run, madeAnew...)
 			run.Trials = open(t, name).Trials // not those of a report that the log may end with
-			wantWholeReport(t, Read(t, name, "report.json"), run, ".compat.")
+			wantWholeReport(t, Read(t, name, "report.json"), run, madeAnew...)
 		})
 	}
 }

@@ -91,12 +91,12 @@ func (b brief) text(style Style) string {
 	for _, t := range withRows(b.tables()) {
 		text += narrowed(t).Text(style)
 	}
-	text += wrapped(b.Facts) + wrapped(b.Safety)
+	text += wrapped(b.Pods) + wrapped(b.Facts) + wrapped(b.Safety)
 	for _, w := range b.Warnings {
 		text += w.wrapped(style, widest)
 	}
 	if b.folded > 0 {
-		text += Warning{Level: Warn, Text: fmt.Sprintf("the report has %d more", b.folded)}.Wrapped(style)
+		text += line(fmt.Sprintf("Warnings for which there is no room here: %d. The report and --verbose have all.", b.folded))
 	}
 	return text + stepsText(b.Next, style, widest)
 }

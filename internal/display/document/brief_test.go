@@ -27,7 +27,7 @@ func TestBrief(t *testing.T) {
 				t.Errorf("%q is missing:\n%s", kept, text)
 			}
 		}
-		if shown := strings.Count(text, "warning: word"); shown < warnings != strings.Contains(text, "the report has") {
+		if shown := strings.Count(text, "warning: word"); shown < warnings != strings.Contains(text, "there is no room") {
 			t.Errorf("%d of %d warnings are shown:\n%s", shown, warnings, text)
 		}
 	}

@@ -16,6 +16,8 @@ type Document struct {
 	// Why has the sentences that the verdict rests on.
 	Why    []string
 	Tables []Table
+	// Pods says how many Pods the values need. Brief never shortens it.
+	Pods []string
 	// Facts are the money, and then what else the reader must know.
 	Facts []string
 	// Safety says what the values withstand. Brief never shortens it.

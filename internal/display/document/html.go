@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"fmt"
 	"html/template"
+	"regexp"
 	"strings"
 	"sync"
 
@@ -14,8 +15,20 @@ import (
 var source string
 
 var templates = sync.OnceValues(func() (*template.Template, error) {
-	return template.New("").Funcs(template.FuncMap{"line": printable.Line, "cells": Table.cells, "amount": Table.isAmount}).Parse(source)
+	funcs := template.FuncMap{
+		"line": Prose, "plain": printable.Line, "rows": withRows, "cells": Table.cells, "amount": Table.isAmount,
+	}
+	return template.New("").Funcs(funcs).Parse(source)
 })
+
+// quoted matches a word of code between backticks.
+var quoted = regexp.MustCompile("`([^`]+)`")
+
+// Prose returns the text as harmless HTML, in which words between backticks are code.
+func Prose(text string) template.HTML {
+	escaped := template.HTMLEscapeString(printable.Line(text))
+	return template.HTML(quoted.ReplaceAllString(escaped, "<code>$1</code>"))
+}
 
 // HTML draws all but the details, for a page that has the style sheet of the reports.
 func (d Document) HTML() (template.HTML, error) { return draw("summary", d) }

@@ -20,8 +20,8 @@ func (d Document) Markdown() string {
 	if d.Banner != "" {
 		parts = append(parts, "> **"+Escape(d.Banner)+"**\n")
 	}
-	parts = slices.Concat(parts, paragraph(d.Why), tablesMarkdown(d.Tables), paragraph(d.Facts), paragraph(d.Safety))
-	parts = slices.Concat(parts, warningsMarkdown(d.Warnings), stepsMarkdown(d.Next))
+	parts = slices.Concat(parts, paragraph(d.Why), tablesMarkdown(d.Tables), paragraph(d.Pods), paragraph(d.Facts))
+	parts = slices.Concat(parts, paragraph(d.Safety), warningsMarkdown(d.Warnings), stepsMarkdown(d.Next))
 	if len(d.Details) > 0 {
 		parts = append(parts, "<details><summary>"+strings.TrimSuffix("Details · "+Escape(d.Extent), " · ")+"</summary>\n")
 		for _, s := range d.Details {

@@ -38,7 +38,7 @@ func (d Document) Verbose(style Style) string {
 		verdict += style.apply(Faint, " · "+d.Extent)
 	}
 	parts := []string{line(style.apply(Doubt, d.Banner)), line(verdict) + lines(d.Why) + tablesText(d.Tables, style)}
-	end := lines(d.Facts) + wrapped(d.Safety) + warningsText(d.Warnings, style)
+	end := wrapped(d.Pods) + lines(d.Facts) + wrapped(d.Safety) + warningsText(d.Warnings, style)
 	if len(d.Details) > 0 {
 		parts, end = append(parts, end), ""
 	}

@@ -169,7 +169,7 @@ func (m Trials) load() []string {
 		s = m.seconds[n-1]
 	}
 	half := m.width/2 - 1
-	rates, times := "requests  "+notKnown, "response time  "+notKnown
+	rates, times := "no load yet", "no response time yet"
 	if s.At > 0 {
 		rates = fmt.Sprintf("%s offered · %s answered",
 			units.Rate(math.Round(s.Offered)), units.Rate(math.Round(s.Throughput)))
@@ -265,6 +265,8 @@ func (m Trials) found() []string {
 		switch {
 		case e.Warm != nil && e.Need == 0:
 			continue // it is not searched
+		case e.Soak != nil && e.Soak.Value >= e.Need:
+			text += e.Resource.Text(e.Soak.Value) + " fails"
 		case e.Need > 0 && e.Passed == 0:
 			text += "needs about " + e.Resource.Text(e.Need)
 		case e.Below != nil && e.Need > 0:

@@ -137,7 +137,8 @@ func (b *planLines) lack(missing []preflight.Missing) {
 func (b *planLines) sends(file scenarios.File, estimate Estimate) {
 	text := sent(file)
 	if peak := file.PeakRate(); estimate.Bursts { // an HPA is found only later
-		text += fmt.Sprintf("; briefly up to %s (%s if it has an HPA)", units.Rate(trial.BurstFactor*peak), units.Rate(tuner.MostScaling*peak))
+		text += fmt.Sprintf("; briefly up to %s (%s if it has an HPA)",
+			units.Rate(trial.BurstFactor*peak), units.Rate(trial.MostAbovePeak*peak))
 	}
 	if most := file.Tuning.Check.MaxSpeedup; estimate.TestsLeaks && most > 1 {
 		text += fmt.Sprintf("; then up to %d times as much, to find leaks", most)
@@ -342,12 +343,10 @@ func sent(file scenarios.File) string {
 		return sentMessages(file)
 	}
 	names := lists.Map(file.Traffic.Hits, func(h scenarios.Hit) string { return printable.Line(h.Route()) })
-	if most := 3; file.Traffic.Learned { // each gets a line of its own
+	if file.Traffic.Learned { // each gets a line of its own
 		names = []string{"these requests of the live Pods"}
 	} else if command := file.Traffic.Command; len(command) > 0 { // its arguments may hold secrets
 		names = []string{"the requests of " + printable.Line(command[0])}
-	} else if len(names) > most {
-		names = append(names[:most], fmt.Sprintf("%d more", len(names)-most))
 	}
 	text := fmt.Sprintf("%s, at up to %s/s", strings.Join(names, ", "), units.Number(file.PeakRate()))
 	if u := file.Traffic.Users; u != nil {

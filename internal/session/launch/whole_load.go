@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
-	"github.com/plimsoll/plimsoll/internal/autoscaling/replay"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/lists"
@@ -31,10 +30,10 @@ const (
 func TryWholeLoad(ctx context.Context, r Run, result *trial.Result) error {
 	planned := r.Log.Header.Goal.Launch
 	measured := autoscaling.FromTrials(r.Log.Header.File, r.Log.Trials, *result)
-	if planned == nil || measured == nil || !result.Verified {
+	if planned == nil || measured == nil || !result.Verified || result.Peak == nil {
 		return nil
 	}
-	found := replay.ForLaunch(r.Bed.Snapshot(), measured, planned.Pods)
+	found := autoscaling.ForLaunch(r.Bed.Snapshot(), measured, *result.Peak)
 	found.Passed = planned.Rate / float64(planned.Pods)
 	result.Launch = &found
 	result.Kept = &trial.KeptPods{Before: max(r.Log.Header.Goal.Pods, 1), After: found.Pods}

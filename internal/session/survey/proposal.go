@@ -110,7 +110,7 @@ func (w workload) goal(s autoscaling.Snapshot) (trial.Goal, error) {
 	goal.Heaps = w.Heaps(w.configMaps)
 	goal.Tuning = w.from.Choices.Over(goal.Tuning)
 	goal.Minimums = append(w.decision.Minimums(goal.Before), w.decision.ConfirmedRequests(goal.Before)...)
-	return autoscaling.WithScalers(autoscaling.WithPod(goal, s), s).Within(s.Ranges()...)
+	return autoscaling.WithDefaults(autoscaling.WithPod(goal, s), s).Within(s.Ranges()...)
 }
 
 // keepLimitsOfRuntimes is for settings such as GOMEMLIMIT. They would have to change with a lower limit, and only a

@@ -199,8 +199,9 @@ func (e Envelope) Measured(result trial.Result, trials []trial.Trial, planned []
 	if e.Trial == 0 || c == nil || c.Capacity == nil {
 		return nil
 	}
-	m := autoscaling.NewMeasured(result.Settings, 1, planned).Over(1)
-	m.Replicas, m.StatedPeak = c.Replicas, e.Plan.Peak
+	m := autoscaling.NewMeasured(result.Settings, c.Replicas, planned)
+	m.OfEnvelope = true
+	m.StatedPeak = max(e.Plan.Peak, m.Loads.Peak)
 	m.Add(trials[e.Trial-1])
 	m.Knee, m.KneeTrial = new(*c.Capacity/float64(c.Replicas)), e.Trial
 	return m

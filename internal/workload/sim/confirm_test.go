@@ -26,7 +26,7 @@ func TestConfirmedIsTrue(t *testing.T) {
 		r := rand.New(rand.NewPCG(seed, 42))
 		f := randomFile(r)
 		around := randomAutoscalers(r, f)
-		goal := autoscaling.WithScalers(trial.NewGoal(f), around)
+		goal := autoscaling.WithDefaults(trial.NewGoal(f), around)
 		trials, step := searched(t, goal, New(f))
 		result := *step.Result
 		if !result.Verified {
@@ -206,45 +206,5 @@ func TestASlowStartIsAWarning(t *testing.T) {
 	_, step := searched(t, trial.NewGoal(f), New(f))
 	if r := step.Result; !strings.Contains(strings.Join(r.Warnings, "\n"), "of the 30 s allowed") || r.Startup.Ample != 4*time.Second {
 		t.Errorf("%+v, warnings %q", r.Startup, r.Warnings)
-	}
-}
-
-// lateAtScaling is a machine on which the load generator can't keep up with the trial for the HPA.
-type lateAtScaling struct {
-	*Runner
-	busyWith string
-}
-
-func (r lateAtScaling) RunTrial(ctx context.Context, step trial.Step) (trial.Observation, error) {
-	o, err := r.Runner.RunTrial(ctx, step)
-	if step.Purpose == trial.Scaling {
-		o.BusyWith = r.busyWith
-		o.Invalid = append(o.Invalid, trial.Doubt{Kind: trial.GeneratorBound})
-	}
-	return o, err
-}
-
-func TestAnInconclusiveTrialLowersNoTarget(t *testing.T) {
-	f := file(0, 0)
-	f.Tuning.QoS, f.Tuning.CPURequest = scenarios.Keep, scenarios.WarmUsage
-	f.Workload.Containers[0].Resources = scenarios.Resources{CPURequest: 100, CPULimit: 2000}
-	around := autoscaling.Snapshot{
-		Workload: autoscaling.Workload{Containers: []autoscaling.Container{{Name: "app", Role: autoscaling.App, Resources: f.Workload.Containers[0].Resources}}},
-		HPAs: []autoscaling.HPA{{Min: 2, Max: 4, Metrics: []autoscaling.Metric{
-			{Type: autoscaling.ResourceMetric, Resource: trial.CPU, Target: autoscaling.Utilization, Utilization: 99}}}}}
-	r := lateAtScaling{Runner: New(f)}
-	trials, step, err := tuner.Search(t.Context(), autoscaling.WithScalers(trial.NewGoal(f), around), nil, r, r.Elapsed, func(trial.Trial) error { return nil })
-	if err != nil || !step.Result.Verified || !strings.Contains(strings.Join(step.Result.Warnings, "\n"), "the HPA keeps its target") {
-		t.Fatalf("%v: %+v", err, step.Result)
-	}
-	set := autoscaling.Fit(around, autoscaling.FromTrials(f, trials, *step.Result))
-	if first := set.Report.Findings[0]; len(set.Changes) > 0 || first.Rule != "R4" || !first.Untested {
-		t.Errorf("%+v", set)
-	}
-	busy := lateAtScaling{New(f), "others"}
-	goal := autoscaling.WithScalers(trial.NewGoal(f), around)
-	more, _, err := tuner.Search(t.Context(), goal, nil, busy, busy.Elapsed, func(trial.Trial) error { return nil })
-	if err != nil || len(more) != len(trials)+trial.BusyRepeats {
-		t.Errorf("%d trials on a busy node, and else %d: %v", len(more), len(trials), err)
 	}
 }

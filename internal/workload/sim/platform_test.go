@@ -62,13 +62,13 @@ func TestRoundsBesideAnHPAKeepThePodsAndTheRequest(t *testing.T) {
 		container := autoscaling.Container{Name: "app", Role: autoscaling.App, Resources: app.Resources}
 		around.Workload.Containers = []autoscaling.Container{container}
 		r := besideLivePods{New(f), 2720 / int64(around.HPAs[0].Current)}
-		goal := autoscaling.WithScalers(trial.NewGoal(f), around)
+		goal := trial.NewGoal(f)
 		trials, step, err := tuner.Search(t.Context(), goal, nil, r, r.Elapsed, func(trial.Trial) error { return nil })
 		if err != nil || !step.Result.Verified {
 			t.Fatalf("round %d: %v: %+v", round, err, step.Result)
 		}
 		measured := autoscaling.FromTrials(f, trials, *step.Result)
-		pods := autoscaling.KeptPods(around, measured, 4).After
+		pods := autoscaling.KeptPods(around, measured).After
 		around = withChanges(t, around, autoscaling.Fit(around, measured).Changes)
 		app.Resources, around.HPAs[0].Current = step.Result.Settings[0].Resources, pods
 		point := float64(app.Resources.CPURequest) * float64(around.HPAs[0].Metrics[0].Utilization) / 100

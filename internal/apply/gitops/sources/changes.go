@@ -212,12 +212,22 @@ func (c *changer) changeAutoscaler(scaler trial.AutoscalerChange) error {
 		if p == nil {
 			return fmt.Errorf("%s must become %s, but the checkout has no such metric; tune what the checkout deploys", name, v.To)
 		}
+		if v.IsBound && !raises(p.Get(c.Value), v.To) {
+			continue
+		}
 		if _, isText := p.Get(c.Value).(string); isText || strings.HasPrefix(v.Field, "spec.triggers") {
 			value = render.Text(value)
 		}
 		c.set(name, p, value, nil)
 	}
 	return nil
+}
+
+// raises reports whether a number of replicas is higher than the one in the checkout, or the checkout has none.
+func raises(inCheckout any, replicas string) bool {
+	now, err := strconv.Atoi(render.Text(inCheckout))
+	next, _ := strconv.Atoi(replicas) // a search has written it
+	return err != nil || next > now
 }
 
 // pathOf finds a field of the cluster's autoscaler in that of the checkout, whose lists may have another order. It adds the entry

@@ -32,6 +32,25 @@ func TestAChartThatDropsItsPresetKeepsItsLimits(t *testing.T) {
 	}
 }
 
+func TestTheBoundsOfAnHPAOnlyRiseInAChart(t *testing.T) {
+	chart.NeedHelm(t)
+	const bounds = "  minReplicas: {{ .Values.hpa.minReplicas }}\n  maxReplicas: {{ .Values.hpa.maxReplicas }}\n"
+	where := chartWith(t, sizedByValues+"---\n"+hpa+bounds,
+		"chart/values.yaml", "resources: {}\nreplicaCount: 4\nhpa:\n  minReplicas: 4\n  maxReplicas: 4\n")
+	want := memory()
+	want.Autoscalers = []trial.AutoscalerChange{{
+		Kind: "HorizontalPodAutoscaler", Name: "web", Patch: "spec: {minReplicas: 3, maxReplicas: 7}",
+		Values: []trial.ChangedValue{
+			{Name: "minReplicas", Field: "spec.minReplicas", From: "2", To: "3", IsBound: true},
+			{Name: "maxReplicas", Field: "spec.maxReplicas", From: "4", To: "7", IsBound: true},
+		},
+	}}
+	e, err := Plan(t.Context(), want, where)
+	if diff := e.Diff(); err != nil || !strings.Contains(diff, "+  maxReplicas: 7") || strings.Contains(diff, ": 3") {
+		t.Errorf("%v\n%s", err, diff)
+	}
+}
+
 func TestAnEditIsProvenWithTheValuesOfSet(t *testing.T) {
 	chart.NeedHelm(t)
 	where := chartWith(t, strings.Replace(sizedByValues, "web:1", `web:{{ required "no tag" .Values.tag }}`, 1))

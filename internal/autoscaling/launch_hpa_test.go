@@ -1,29 +1,29 @@
-package replay
+package autoscaling
 
 import (
 	"slices"
 	"testing"
+	"time"
 
-	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
 // launchUnder returns the result of a launch of 4 Pods under an HPA with 1 to 10 Pods. The container "app" requests
 // 500m and 400Mi and uses 400m and 100Mi. The container "proxy" requests 500m and 100Mi and uses 100m and 50Mi.
-func launchUnder(change func(*autoscaling.HPA), metrics ...autoscaling.Metric) trial.LaunchResult {
-	h := autoscaling.HPA{Ref: autoscaling.Ref{Kind: "HorizontalPodAutoscaler", Name: "web"}, Min: 1, Max: 10}
+func launchUnder(change func(*HPA), metrics ...Metric) trial.LaunchResult {
+	h := HPA{Ref: Ref{Kind: "HorizontalPodAutoscaler", Name: "web"}, Min: 1, Max: 10}
 	h.Metrics = metrics
 	if change != nil {
 		change(&h)
 	}
-	s := autoscaling.Snapshot{HPAs: []autoscaling.HPA{h}}
+	s := Snapshot{HPAs: []HPA{h}}
 	soak := trial.Trial{Number: 1, Step: trial.Step{Purpose: trial.Confirm}}
 	soak.Verdict.Judgement = trial.Pass
 	soak.Observation.Load = &trial.Load{Throughput: 20}
 	add := func(name string, cores float64, request, used scenarios.Bytes) {
 		resources := scenarios.Resources{CPURequest: 500, CPULimit: 500, MemoryRequest: request * scenarios.MiB}
-		container := autoscaling.Container{Name: name, Role: autoscaling.App, Resources: resources}
+		container := Container{Name: name, Role: App, Resources: resources}
 		s.Workload.Containers = append(s.Workload.Containers, container)
 		soak.Step.Settings = append(soak.Step.Settings, trial.ContainerSettings{Container: name, Resources: resources})
 		use := trial.ContainerUse{Container: name, CPU: &cores, WorkingSet: new(used * scenarios.MiB)}
@@ -34,33 +34,36 @@ func launchUnder(change func(*autoscaling.HPA), metrics ...autoscaling.Metric) t
 	// With this fact, the HPA keeps today's targets.
 	soak.Observation.Live = []trial.LiveUse{{Kind: trial.LiveScaled}}
 	result := trial.Result{Verified: true, Settings: soak.Step.Settings}
-	found := ForLaunch(s, autoscaling.FromTrials(scenarios.File{}, []trial.Trial{soak}, result), 4)
+	load := scenarios.Scenario{Stages: []scenarios.Stage{{From: 20, To: 20, For: time.Minute}}}
+	m := FromTrials(scenarios.File{Scenarios: []scenarios.Scenario{load}}, []trial.Trial{soak}, result)
+	m.SetPeak(80)
+	found := ForLaunch(s, m, *PlanPeak(s, m))
 	found.Judgement = trial.Pass
 	return found
 }
 
-func percentOf(r trial.Resource, percent int) autoscaling.Metric {
-	return autoscaling.Metric{
-		Type: autoscaling.ResourceMetric, Resource: r, Target: autoscaling.Utilization, Utilization: percent,
+func percentOf(r trial.Resource, percent int) Metric {
+	return Metric{
+		Type: ResourceMetric, Resource: r, Target: Utilization, Utilization: percent,
 	}
 }
 
 func TestALaunchGetsThePodsThatItsHPAWouldRun(t *testing.T) {
-	type metrics = []autoscaling.Metric
+	type metrics = []Metric
 	ofApp := percentOf(trial.CPU, 40)
-	ofApp.Type = autoscaling.ContainerResourceMetric
+	ofApp.Type = ContainerResourceMetric
 	ofApp.Container = "app"
-	average := autoscaling.Metric{
-		Type: autoscaling.ResourceMetric, Resource: trial.CPU, Target: autoscaling.AverageValue, Average: 250,
+	average := Metric{
+		Type: ResourceMetric, Resource: trial.CPU, Target: AverageValue, Average: 250,
 	}
-	queue := autoscaling.Metric{Type: autoscaling.ExternalMetric, Name: "queue_length"}
-	neverScalesUp := func(h *autoscaling.HPA) {
-		h.Behavior = new(autoscaling.DefaultBehavior())
+	queue := Metric{Type: ExternalMetric, Name: "queue_length"}
+	neverScalesUp := func(h *HPA) {
+		h.Behavior = new(DefaultBehavior())
 		h.Behavior.Up.Select = "Disabled"
 	}
 	for name, c := range map[string]struct {
 		metrics      metrics
-		change       func(*autoscaling.HPA)
+		change       func(*HPA)
 		needed, runs int
 		unknown      []string
 		fails        bool
@@ -70,15 +73,14 @@ func TestALaunchGetsThePodsThatItsHPAWouldRun(t *testing.T) {
 		"a container's CPU":  {metrics: metrics{ofApp}, needed: 8, runs: 8},                    // 1600m ÷ 200m
 		"an average value":   {metrics: metrics{average}, needed: 8, runs: 8},                  // 2000m ÷ 250m
 		"the highest metric": {metrics: metrics{percentOf(trial.CPU, 40), average}, needed: 8, runs: 8},
-		"above the maximum":  {metrics: metrics{percentOf(trial.CPU, 10)}, needed: 20, runs: 20, fails: true},
+		"above the maximum":  {metrics: metrics{percentOf(trial.CPU, 10)}, needed: 19, runs: 19},
 		"above the limit":    {metrics: metrics{percentOf(trial.CPU, 95)}, needed: 4, runs: 1, fails: true},
 		"scaling up is off": {
-			metrics: metrics{percentOf(trial.CPU, 40)}, change: neverScalesUp, needed: 5, runs: 1, fails: true,
+			metrics: metrics{percentOf(trial.CPU, 40)}, change: neverScalesUp, needed: 4, runs: 1, fails: true,
 		},
 		"memory below its target": {metrics: metrics{percentOf(trial.Memory, 80)}, needed: 4, runs: 1, fails: true},
-		"memory above its target": {metrics: metrics{percentOf(trial.Memory, 20)}, needed: 4, runs: 10},
 		"memory and a minimum": {
-			metrics: metrics{percentOf(trial.Memory, 80)}, change: func(h *autoscaling.HPA) { h.Min = 4 },
+			metrics: metrics{percentOf(trial.Memory, 80)}, change: func(h *HPA) { h.Min = 4 },
 			needed: 4, runs: 4,
 		},
 		"an external metric": {metrics: metrics{queue}, needed: 4, runs: 1, unknown: []string{"queue_length"}},
