@@ -15,7 +15,7 @@ kind = sigs.k8s.io/kind@v0.33.0
 
 # These proofs need the test cluster, which they build unless PLIMSOLL_CLUSTER or PLIMSOLL_KUBECONFIG names one.
 CLUSTER_PROOFS = e2e-v2 e2e-long throwaway pull-requests same-versions hold days evidence learned stall first-limits \
-  compare releases rollout paused-rollout kept-job
+  compare releases replicas rollout paused-rollout kept-job
 # Each of these proofs runs Go tests by the recipe $(prove), which fails if a test is skipped. They test the program of
 # `make build`, or the build in PROGRAM, and compile as `make build` does, so that nothing is compiled twice.
 GO_PROOFS = $(CLUSTER_PROOFS) kill check-versions restore e2e-engine no-registry whole-cluster weeks history
@@ -218,6 +218,13 @@ releases: ## Values: new services, releases and launches are tested before a dep
 	@test/oracle/services/quiet-install.sh prometheus prometheus
 	$(prove) -timeout 24h -run TestReleases ./test/oracle/pods -args -hold=3m -lanes=$(or $(LANES),2) \
 	  -state='$(CURDIR)/.cache/oracle/releases' -days='$(CASES)'
+
+# Steps that have ended are kept in STATE/SERVICE: remove a folder to run its step again. The tunes run one at a time.
+# Then LANES (3) deployed services at a time get the rising load, for 17 minutes.
+replicas: ## Values: a new chart's HPA carries a rise to the peak and the loss of a Pod; SERVICES=a,b; 45 minutes
+	@$(call install,httpbin tomcat-g1-17)
+	$(prove) -timeout 4h -run TestReplicas ./test/oracle/pods -args -services='$(SERVICES)' \
+	  -state='$(abspath $(or $(STATE),.cache/oracle/replicas))' -lanes=$(or $(LANES),3)
 
 rollout: ## Values: a rollout at Tomcat's new values makes its HPA add no Pod; 30 minutes
 	@test/oracle/services/tomcat/install.sh

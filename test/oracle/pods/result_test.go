@@ -28,6 +28,8 @@ type result struct {
 	Hold *holding `json:"hold,omitempty"`
 	// Stall is nil in other steps.
 	Stall *stallRecord `json:"stall,omitempty"`
+	// Rise is nil in other steps.
+	Rise *riseRecord `json:"rise,omitempty"`
 	// LiveVisits are those of a live version that shared its database with a search; nil in other steps.
 	LiveVisits *visits `json:"live_visits,omitempty"`
 	// Busy is the share of the machine's CPU that was in use beside a neighbour.
