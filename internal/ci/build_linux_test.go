@@ -209,6 +209,9 @@ func TestAForkAndDependabotGetNoSecretWhateverTheLabels(t *testing.T) {
 				}
 			}
 		}
+		if r.Dependabot {
+			runJob(t, r, "github", inMode(ci.Kind), 2, "a label starts no test")
+		}
 		r.ByLabel = false
 		runJob(t, r, "github", inMode(ci.Kind), 0, "plimsoll check")
 	}

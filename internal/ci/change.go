@@ -21,6 +21,9 @@ type Change struct {
 	Labels       []string
 	// ByLabel is true if only a change of the labels has started the job.
 	ByLabel bool
+	// LabelBringsSecrets is true if a person has changed the labels of Dependabot's pull request. GitHub then sends the
+	// secrets to the runner, where the pull request's code could find them, although no step gets them.
+	LabelBringsSecrets bool
 }
 
 // queuedRef is GITHUB_REF in a merge queue.
@@ -44,6 +47,7 @@ func ReadChange(ctx context.Context) (Change, error) {
 		Pull   struct {
 			Head   side
 			Labels []label
+			User   struct{ Login string }
 		} `json:"pull_request"`
 		Queue struct {
 			Base string `json:"base_sha"`
@@ -61,11 +65,15 @@ func ReadChange(ctx context.Context) (Change, error) {
 		url := env("GITHUB_API_URL") + "/repos/" + env("GITHUB_REPOSITORY") + "/pulls/" + number[1]
 		_, _ = gitHub(env("GITHUB_TOKEN")).call(ctx, http.MethodGet, url, nil, &event.Pull) // or nothing is accepted
 	}
+	const dependabot = "dependabot[bot]"
+	isLabelled := strings.HasSuffix(event.Action, "labeled")
 	return Change{
 		Base:    base,
 		Commit:  env("GITHUB_SHA"),
 		Head:    cmp.Or(event.Pull.Head.SHA, env("GITHUB_SHA")),
 		Labels:  lists.Map(event.Pull.Labels, func(l label) string { return l.Name }),
-		ByLabel: strings.HasSuffix(event.Action, "labeled") && env("GITHUB_RUN_ATTEMPT") == "1",
+		ByLabel: isLabelled && env("GITHUB_RUN_ATTEMPT") == "1",
+
+		LabelBringsSecrets: isLabelled && event.Pull.User.Login == dependabot && env("GITHUB_ACTOR") != dependabot,
 	}, nil
 }

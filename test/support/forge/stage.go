@@ -255,7 +255,8 @@ func (r Runner) writeEvent(t *testing.T) string {
 	}
 	if r.Event == "" && r.Before != "" {
 		labels := lists.Map(r.Labels, func(name string) object { return object{"name": name} })
-		event["pull_request"] = object{"head": object{"sha": r.Commit}, "labels": labels}
+		event["pull_request"] = object{"head": object{"sha": r.Commit}, "labels": labels,
+			"user": object{"login": r.facts(t)["github.event.pull_request.user.login"]}}
 	}
 	path := filepath.Join(t.TempDir(), "event.json")
 	text, err := json.Marshal(event)
