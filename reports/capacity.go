@@ -41,7 +41,8 @@ func addCapacity(d *document.Document, r Run) {
 	more := capacityNotes(r)
 	if c.Judgement == trial.Pass {
 		if p := c.Peak; p != nil && p.ZoneLess > 0 {
-			d.Facts = append(d.Facts, fmt.Sprintf("If one of %d zones may fail, the peak needs %d Pods.", p.Zones, p.ZoneLess))
+			d.Facts = append(d.Facts, fmt.Sprintf("If one of %d zones may fail, the peak needs %d Pods.",
+				p.Zones, p.ZoneLess))
 		}
 		if k := c.Autoscalers; k != nil && k.QueueLength > 0 {
 			d.Facts = append(d.Facts, fmt.Sprintf("KEDA should add Pods at a queue length of %d per Pod.", k.QueueLength))
@@ -101,7 +102,8 @@ func startsText(s capacity.Starts, fit *autoscaling.Combination) string {
 	text += fmt.Sprintf(": give it a startup probe with periodSeconds %.0f and failureThreshold %d", s.Period.Seconds(), s.Failures)
 	switch {
 	case s.Boost > 1:
-		text += fmt.Sprintf(", or a startupBoost of factor %d with the VPA's feature gate %s", s.Boost, autoscaling.BoostGate)
+		text += fmt.Sprintf(", or a startupBoost of factor %d with the VPA's feature gate %s",
+			s.Boost, autoscaling.BoostGate)
 		if fit != nil && fit.VPA != nil && fit.VPA.How == autoscaling.Create {
 			text += " (-o vpa)"
 		}

@@ -22,7 +22,8 @@ func coldLines(r Run) (all []string) {
 		b := c.Boost
 		all = append(all,
 			fmt.Sprintf("For a node without CPU to spare, give it a startupProbe {periodSeconds: %.0f, failureThreshold: %d}, or a boost:", b.ProbePeriod.Seconds(), b.ProbeFailures),
-			fmt.Sprintf("  VPA, with its feature gate %s: startupBoost: {cpu: {type: Factor, factor: %d, durationSeconds: %.0f}}",
+			fmt.Sprintf("  VPA, with its feature gate %s: "+
+				"startupBoost: {cpu: {type: Factor, factor: %d, durationSeconds: %.0f}}",
 				autoscaling.BoostGate, b.Factor, c.WarmAfter.Seconds()),
 			fmt.Sprintf("  kube-startup-cpu-boost: percentageIncrease: {value: %d}, %s", 100*(b.Factor-1), boostDuration(c)))
 	}

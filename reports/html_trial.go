@@ -218,7 +218,7 @@ func outcomeFacts(l trial.Load) []fact {
 func repliesGrid(r Run, l trial.Load) document.Table {
 	g := document.Table{Head: []string{"Request", "Replies by status", "First unexpected reply", "First error"}}
 	for _, k := range l.Kinds {
-		g.Rows = append(g.Rows, []string{routeOf(r, k.Name), scenarios.StatusCounts(k.Statuses), k.Unexpected, k.FirstError})
+		g.Add(routeOf(r, k.Name), scenarios.StatusCounts(k.Statuses), k.Unexpected, k.FirstError)
 	}
 	return g
 }

@@ -34,7 +34,8 @@ func TestAResultSaysHowManyPodsThePeakNeeds(t *testing.T) {
 		c.plan.Peak, c.plan.Passed = 300, 150
 		r.Result.Result.Peak = &c.plan
 		var text strings.Builder
-		if err := Text(&text, r, nil); err != nil || !strings.Contains(text.String(), c.want) || r.Replicas() != c.replicas {
+		err := Text(&text, r, nil)
+		if err != nil || !strings.Contains(text.String(), c.want) || r.Replicas() != c.replicas {
 			t.Errorf("%s: %d replicas, %v:\n%s", name, r.Replicas(), err, &text)
 		}
 	}
@@ -45,7 +46,8 @@ func TestThePageHasTheAnswerBeforeAnyParagraph(t *testing.T) {
 	r.Result.Result.Peak = &trial.PeakPlan{Peak: 300, Pods: 3, Passed: 150, Needed: 150}
 	r.Result.Result.Warnings = []string{"give it `tune: false`"}
 	_, rest, _ := strings.Cut(string(render(t, HTML, r)), "<main>")
-	for _, part := range []string{"CPU request", "needs 3 Pods", "a month", "Every scenario passed", "<code>tune: false</code>"} {
+	inOrder := []string{"CPU request", "needs 3 Pods", "a month", "Every scenario passed", "<code>tune: false</code>"}
+	for _, part := range inOrder {
 		var found bool
 		if _, rest, found = strings.Cut(rest, part); !found {
 			t.Fatalf("%q is missing, or comes too early", part)

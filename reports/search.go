@@ -23,8 +23,8 @@ func addSearch(d *document.Document, r Run) {
 		d.Why = append(d.Why, line)
 	}
 	if busy := lists.Count(r.Trials, trial.Trial.OnBusyMachine); busy > 0 && result.Verified {
-		d.Why = append(d.Why, fmt.Sprintf("Other work on the machine spoilt %s, and may have raised the CPU usage in others.",
-			units.Count(busy, "trial")))
+		const text = "Other work on the machine spoilt %s, and may have raised the CPU usage in others."
+		d.Why = append(d.Why, fmt.Sprintf(text, units.Count(busy, "trial")))
 	}
 	d.Tables = []document.Table{changesTable(r)}
 	d.Facts = []string{Cost(r), whyDearer(r), reservedFact(r), spareCPUFact(r)}
@@ -67,7 +67,8 @@ func basisFact(r Run) []string {
 	if result.OnlyTested {
 		source = "the present usage of the live Pods"
 	}
-	return []string{fmt.Sprintf("All values rest on the test, and these on %s too: %s.", source, strings.Join(both, ", "))}
+	const text = "All values rest on the test, and these on %s too: %s."
+	return []string{fmt.Sprintf(text, source, strings.Join(both, ", "))}
 }
 
 // whyFound is the sentence below the verdict.

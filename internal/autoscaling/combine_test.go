@@ -58,7 +58,8 @@ func TestCombineChangesWhatIsThere(t *testing.T) {
 	s.VPAs[0].Recommendations = []Recommendation{{Container: "app", Uncapped: Amounts{CPU: 250, Memory: 250 * mi}}}
 	c := Combine(s, m, HitsMetric)
 	// The owner's HPA is on its target at 250m, and the suggestion acts no later.
-	if c.Plan.TargetCPU > 250 || c.Max < c.Plan.Pods || c.Limit != 120 || !strings.Contains(c.OnCPU.YAML, "averageValue: 2") {
+	if c.Plan.TargetCPU > 250 || c.Max < c.Plan.Pods || c.Limit != 120 ||
+		!strings.Contains(c.OnCPU.YAML, "averageValue: 2") {
 		t.Errorf("bounds %d to %d at %v a Pod, with:\n%s", c.Min, c.Max, c.Limit, c.OnCPU.YAML)
 	}
 	if c.OnHits.How != MergePatch || strings.Contains(c.OnHits.YAML, "scaleTargetRef") {

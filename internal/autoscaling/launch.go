@@ -48,7 +48,9 @@ func podCaps(s Snapshot, m *Measured, pods int) (caps []trial.PodCap, unread []s
 	v := newView(s, m)
 	for _, h := range v.scalers {
 		_, most := v.boundsFor(h)
-		caps = append(caps, trial.PodCap{Object: h.Ref.String(), Field: "maximum", Pods: most, Needed: strconv.Itoa(pods)})
+		caps = append(caps, trial.PodCap{
+			Object: h.Ref.String(), Field: "maximum", Pods: most, Needed: strconv.Itoa(pods),
+		})
 	}
 	v.eachCounted(func(q Quota, i QuotaItem, perPod int64, _ string) {
 		if perPod > 0 {

@@ -60,7 +60,9 @@ func TestAnHPAWaitsForColdPodsOnlyAfterALowerRequest(t *testing.T) {
 		s, m := app().limits(c.today, 0, 256*mi, 256*mi).hpa(trial.CPU, 80), warmed(130)
 		s.HPAs[0].Min = c.least
 		s.HPAs[0].Behavior = &Behavior{Up: ScalingRules{Window: c.window}}
-		m.cold = []trial.ColdUse{{Container: "app", Ready: 10 * time.Second, Warming: c.warming, WarmAfter: 2 * time.Minute}}
+		m.cold = []trial.ColdUse{
+			{Container: "app", Ready: 10 * time.Second, Warming: c.warming, WarmAfter: 2 * time.Minute},
+		}
 		got := ""
 		for _, change := range Fit(s, m).Changes {
 			got = change.Values[0].To

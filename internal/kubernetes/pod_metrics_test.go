@@ -13,7 +13,8 @@ import (
 func TestPodMetricsAreReadInEitherVersion(t *testing.T) {
 	for _, version := range []string{"v1beta1", "v1"} {
 		routes := http.NewServeMux()
-		routes.HandleFunc("/apis/metrics.k8s.io/"+version+"/namespaces/shop/pods", func(w http.ResponseWriter, _ *http.Request) {
+		path := "/apis/metrics.k8s.io/" + version + "/namespaces/shop/pods"
+		routes.HandleFunc(path, func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Type", "application/json")
 			fmt.Fprintf(w, `{"kind": "PodMetricsList", "apiVersion": "metrics.k8s.io/%s", "items": [
 				{"metadata": {"name": "web-1"}, "containers": [{"name": "app", "usage": {"cpu": "250m"}}]}]}`, version)

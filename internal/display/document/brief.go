@@ -96,7 +96,8 @@ func (b brief) text(style Style) string {
 		text += w.wrapped(style, widest)
 	}
 	if b.folded > 0 {
-		text += line(fmt.Sprintf("Warnings for which there is no room here: %d. The report and --verbose have all.", b.folded))
+		text += line(fmt.Sprintf("Warnings for which there is no room here: %d. The report and --verbose have all.",
+			b.folded))
 	}
 	return text + stepsText(b.Next, style, widest)
 }

@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"context"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -13,7 +12,6 @@ import (
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/support/tier"
 	"github.com/plimsoll/plimsoll/trial"
-	"github.com/plimsoll/plimsoll/tuner"
 )
 
 // A result with exit code 0 meets its SLOs in every scenario and at the load at which its HPA acts, and brings no error of the rules.
