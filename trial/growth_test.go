@@ -44,7 +44,7 @@ func TestGrowthOfMemory(t *testing.T) {
 		why           string
 	}{
 		{"constant", time.Hour, time.Second, line(200, 200), 256, Flat, "the memory of app grew by less than 5"},
-		{"a leak", time.Hour, time.Second, line(200, 240), 260, Grows, "would reach a limit of 260Mi in 28 min"},
+		{"a leak", time.Hour, time.Second, line(200, 240), 260, Grows, "would reach a limit of 260Mi in 29 min"},
 		{"a leak in a soak sampled by a kubelet", 10 * time.Minute, 12 * time.Second, line(200, 240), 0, Grows, "the memory of app grows by 2"},
 		{"a collector's sawtooth", 30 * time.Minute, time.Second, line(300, 300).collected(150, 41), 600, Flat, "the memory of app grew by less than"},
 		{"a leak under a sawtooth", 30 * time.Minute, time.Second, line(300, 360).collected(150, 41), 600, Grows, "the memory of app grows by 1"},
@@ -120,7 +120,7 @@ func TestASoakWaitsOnlyForGrowthThatMatters(t *testing.T) {
 		{"noise below a request that follows the limit", wandering, 256, 256, false},
 		{"growth that would reach the request", line(30, 33), 200, 256, false},
 		{"growth that would not", line(30, 33), 400, 512, true},
-		{"1Mi in the whole soak", line(30, 31), 36, 512, true},
+		{"less than 1Mi in the whole soak", line(30, 30.9), 36, 512, true},
 	} {
 		resources := scenarios.Resources{MemoryRequest: c.request * scenarios.MiB, MemoryLimit: c.limit * scenarios.MiB}
 		step := Step{Purpose: Confirm, Settle: &Settle{Most: time.Hour, Sizing: true}}

@@ -249,6 +249,9 @@ func (g leakJudge) watchOne(run, before podRun, container string, kind LeakKind)
 	w.PerHour = w.PerHit * hitsPerHour
 	w.Smallest = max(least, noise) * hitsPerHour
 	w.Steady = w.growth.steady
+	if g.settledAfter > 0 && !run.isLeakTest() && !w.Steady { // the soak has waited for a cache that fills ever slower
+		w.Smallest = max(w.Smallest, 2*w.PerHour)
+	}
 	w.Reused = w.growth.isReused && w.PerHour < w.Smallest
 	w.isSuspect = isSuspect(w.PerHit, noise, least) || (kind.IsMemory() && w.hasJumped(leakRules[kind].leastRise))
 	beyond := w.After - max(*cmp.Or(w.Before, new(0.0)), 0)

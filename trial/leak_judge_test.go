@@ -355,8 +355,8 @@ func TestWordsOfLeaks(t *testing.T) {
 
 func TestAConnectionLeakNamesTheLimitOfItsDatabase(t *testing.T) {
 	for peer, want := range map[string]string{
-		"db:3306":  "and would use up the 151 connections that MySQL or MariaDB allows by default in 20 min",
-		"db:5432":  "and would use up the 100 connections that PostgreSQL allows by default in 13 min",
+		"db:3306":  "and would use up the 151 connections that MySQL or MariaDB allows by default in 19 min",
+		"db:5432":  "and would use up the 100 connections that PostgreSQL allows by default in 12 min",
 		"api:8080": " an hour)",
 	} {
 		places := map[string]float64{"connections to " + peer: 1}

@@ -84,3 +84,17 @@ func TestTheilSen(t *testing.T) {
 		}
 	}
 }
+
+// The worked value of mannKendall, and its edges.
+func TestMannKendall(t *testing.T) {
+	for _, c := range []struct {
+		y    []float64
+		want float64
+	}{
+		{[]float64{1, 2, 3, 4}, 1.698},
+		{[]float64{4, 3, 2, 1}, -1.698},
+		{[]float64{1, 1, 1, 1}, 0},
+	} {
+		near(t, "Z", mannKendall(c.y), c.want, 0.001)
+	}
+}

@@ -1,6 +1,8 @@
 package trial
 
 import (
+	"cmp"
+	"math"
 	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/lists"
@@ -26,6 +28,8 @@ type trend struct {
 	noise float64
 	// steady is true if the growth is clearly more than noise, and has kept its pace to the end.
 	steady bool
+	// hasJustStopped is true if the growth has stopped too recently for the slope to show that.
+	hasJustStopped bool
 }
 
 // SteadyGrowth returns by how much evenly spaced values grow from one to the next at their end. It returns 0 unless
@@ -42,7 +46,7 @@ func SteadyGrowth(values []float64, leastRise float64) float64 {
 }
 
 // trend returns the growth in the later half of the course, which leaves a warm-up out. It takes the whole course
-// instead if only that length lifts the same growth out of the noise. A rise by less than leastRise is noise. It
+// instead if that has the same growth within the noise, because a longer line is more exact. A rise by less than leastRise is noise. It
 // returns false if there are too few readings.
 func (c course) trend(leastRise float64) (_ trend, known bool) {
 	floors := c.floors(trendBlocks)
@@ -52,13 +56,28 @@ func (c course) trend(leastRise float64) (_ trend, known bool) {
 	}
 	middle, _ := slices.BinarySearch(floors.at, (c.at[0]+floors.at[n-1])/2)
 	late := c.trendFrom(floors, max(min(middle, n-leastReadings), 1), leastRise)
-	if late.steady || late.slope <= 0 {
-		return late, true
-	}
-	if whole := c.trendFrom(floors, 0, leastRise); whole.steady && late.slope >= 0.7*whole.slope {
+	whole := floors.riseThroughout(leastRise)
+	const wandering = 3 // readings that wander stay within a narrow band for a while; chosen by bench/tuner -growth
+	if whole.steady && !late.hasJustStopped && math.Abs(whole.slope-late.slope) < wandering*late.noise {
 		return whole, true
 	}
 	return late, true
+}
+
+// riseThroughout returns the line through all readings. It is steady if more of them rise than chance explains, in both
+// halves: a cache that fills grows only in the first half, and a single step only in one.
+func (c course) riseThroughout(leastRise float64) trend {
+	const onePercentChance = 2.33
+	n := len(c.at)
+	z := mannKendall(c.values)
+	if z <= onePercentChance || n < 2*leastReadings {
+		return trend{}
+	}
+	first, second := c.fit(0, n/2, 0).slope, c.fit(n/2, n, 0).slope
+	whole := c.fit(0, n, 0)
+	whole.noise = max(min(whole.noise, whole.slope*onePercentChance/z), leastRise/c.span())
+	whole.steady = whole.slope > whole.noise && min(first, second) > 0.3*max(first, second)
+	return whole
 }
 
 // trendFrom returns the growth of the course's floors from that index on, or in the later half of these floors if the
@@ -69,15 +88,24 @@ func (c course) trendFrom(floors course, from int, leastRise float64) trend {
 	whole := floors.fit(from, n, leastRise)
 	first := floors.fit(from, middle+1, leastRise)
 	last := floors.fit(middle, n, leastRise)
-	if n-middle >= leastReadings && last.slope+last.noise < whole.slope/2 {
-		return last
+	leastRise = max(leastRise, floors.scatter()) // a short stretch of readings that wander may look flat by chance
+	if end := floors.fit(middle, n, leastRise); n-middle >= leastReadings && end.slope+end.noise < whole.slope/2 {
+		return end
 	}
 	// A cache slows down as it fills, and the memory of a worker that is recycled has been as high before.
-	keepsPace := last.slope+last.noise >= 0.7*(first.slope-first.noise) &&
-		first.slope+whole.noise >= whole.slope/2 && !c.hasJustStopped(first, leastRise)
-	isHighest := floors.values[n-1] > slices.Max(floors.values[:max(from, n/2)])
-	whole.steady = whole.slope > 1.5*whole.noise && keepsPace && isHighest
+	keepsPace := last.slope+last.noise >= 0.7*(first.slope-first.noise) && first.slope+whole.noise >= whole.slope/2
+	whole.hasJustStopped = c.hasJustStopped(first, leastRise)
+	isHighest := floors.values[n-1] > slices.Max(floors.values[:from])
+	whole.steady = whole.slope > 1.5*whole.noise && keepsPace && isHighest && !whole.hasJustStopped
 	return whole
+}
+
+// scatter returns the usual height of the band of readings in a third of the course. A bend in one third, such as the
+// end of a warm-up, does not raise it.
+func (c course) scatter() float64 {
+	return median(lists.Map(c.blocks(3), func(third course) float64 {
+		return third.fit(0, len(third.at), 0).noise * third.span()
+	}))
 }
 
 // hasJustStopped reports whether the last twelfth of the course has surely grown at less than half the pace of an
@@ -178,4 +206,20 @@ func theilSen(t, y []float64) float64 {
 		}
 	}
 	return median(slopes)
+}
+
+// mannKendall is Z, the significance of a trend in y, which is in order of time:
+//
+//	Z = (S ∓ 1) / √(n(n−1)(2n+5)/18)     S: rising pairs less falling pairs     (1, 2, 3, 4): S = 6, Z = 1.70
+//
+// H. B. Mann, Econometrica 13 (1945), p. 245, https://doi.org/10.2307/1907187
+func mannKendall(y []float64) float64 {
+	s := 0
+	for i := range y {
+		for _, later := range y[i+1:] {
+			s += cmp.Compare(later, y[i])
+		}
+	}
+	n := float64(len(y))
+	return float64(s-cmp.Compare(s, 0)) / math.Sqrt(n*(n-1)*(2*n+5)/18)
 }

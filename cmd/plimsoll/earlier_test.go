@@ -171,7 +171,7 @@ func TestResultWithALeakKeepsItsKeys(t *testing.T) {
 		t.Fatalf("%v, exit code %d: %s", err, got.Code, got.Err)
 	}
 	r := report.Result
-	if r.Covered == "" || strings.Contains(r.Covered, "ramp") || r.NotCovered == "" || !strings.Contains(strings.Join(r.Warnings, ""), "leak") {
-		t.Errorf("covered %q, not covered %q, warnings %q", r.Covered, r.NotCovered, r.Warnings)
+	if r.Covered == "" || strings.Contains(r.Covered, "ramp") || r.NotCovered == "" || r.Leak == nil {
+		t.Errorf("covered %q, not covered %q, why %q", r.Covered, r.NotCovered, r.Why)
 	}
 }

@@ -135,7 +135,7 @@ slos: [p99 < 100ms]`)
 func TestGateFailsAVersionThatFillsItsMemory(t *testing.T) {
 	file := simulated("40Mi", "40Mi, memory_leak_per_hit: 16Ki")
 	realRun{file: file, gate: true}.expect(t, api.Failed, "memory")
-	realRun{file: file}.expect(t, api.NotMeasured, "memory")
+	realRun{file: file}.expect(t, api.Failed, "leaks")
 }
 
 func TestGateGivesNoVerdictAfterADeploy(t *testing.T) {

@@ -27,7 +27,7 @@ func warningsOf(report reports.Run) (all []string) {
 	}
 	if report.Check != nil {
 		for _, f := range report.Check.Findings {
-			if f.Rule == baseline.Growth {
+			if f.Rule == baseline.Growth && !f.Error { // the message has a leak
 				all = append(all, f.Text+"; look for a leak")
 			}
 		}
