@@ -1,6 +1,6 @@
 # Least privilege for each way in which Plimsoll works on a cluster. `plimsoll preflight` says which of it is granted.
 # Who has the built-in role "edit" in a namespace needs none of this to test a copy there.
-# No role here grants pods/exec. Without it, tune lowers a memory limit only if Prometheus knows the last day (docs/production.md).
+# No role here grants pods/exec. Without it, tune lowers a memory limit only if Prometheus knows the last day (docs/values.md).
 #
 #   plimsoll-read     compat, scan and verify: look, change nothing
 #   plimsoll-nodes    what plimsoll-read cannot see from within a namespace: nodes, webhooks, and what Argo CD and Flux do

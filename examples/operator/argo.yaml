@@ -1,4 +1,4 @@
-# Lets a LoadTest decide about a Rollout: docs/gates.md. It needs Argo Rollouts 1.8 or newer.
+# Lets a LoadTest decide about a Rollout: docs/operator.md. It needs Argo Rollouts 1.8 or newer.
 apiVersion: argoproj.io/v1alpha1
 kind: AnalysisTemplate
 metadata: {name: plimsoll}

@@ -35,7 +35,7 @@ var left = []struct {
 	{regexp.MustCompile(`^make demo|^plimsoll demo`), "takes minutes; test/e2e and CI run it"},
 	{regexp.MustCompile(`\$release|^brew |^cosign `), "needs a published release; test/release installs its packages"},
 	{regexp.MustCompile(`operator|loadtest(/|runs)|plimsoll-(run|gate)|\$SLOWER`), "installs the operator, or needs it; TestOperatorByTheDocs and the tests of the gates in test/e2e/kube follow it"},
-	{regexp.MustCompile(`^docker |DEMO_IMAGE|docker://|compose\.yaml|-o compose|^cd examples$`), "needs a container engine; record.sh follows the tutorial"},
+	{regexp.MustCompile(`^docker |DEMO_IMAGE|docker://|compose\.yaml|-o compose|^cd examples$`), "needs a container engine; record.sh follows the example"},
 	{regexp.MustCompile(`^go run \./bench/`), "is a benchmark"},
 	{regexp.MustCompile(`git push`), "publishes"},
 	{regexp.MustCompile(`image --push|kind load`), "needs a registry or kind; internal/kubernetes/image and test/e2e/kube have such runs"},
@@ -385,19 +385,16 @@ func TestTutorial(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("needs root, to set limits")
 	}
-	text, err := os.ReadFile("../../docs/start.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := section{"docker.md", "A local process on Linux"}.text(t)
 	r := newReader(t, nil)
 	r.dir = t.TempDir()
-	for _, file := range saved.FindAllStringSubmatch(string(text), -1) {
+	for _, file := range saved.FindAllStringSubmatch(text, -1) {
 		if err := os.WriteFile(filepath.Join(r.dir, file[1]), []byte(file[2]), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
 	began := time.Now()
-	for _, b := range blocks(string(text)) {
+	for _, b := range blocks(text) {
 		all := ""
 		for _, line := range b.commands {
 			code, printed := r.sh(t, line)
@@ -432,16 +429,13 @@ func TestEveryCommandRuns(t *testing.T) {
 	}
 	lines := 0
 	for _, name := range append(append(pages, inner...), "../../README.md") {
-		text, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if len(blocks(string(text))) == 0 || isRecipe(name) {
+		_, text := splitRecipes(t, name)
+		if len(blocks(text)) == 0 {
 			continue
 		}
 		t.Run(filepath.Base(name), func(t *testing.T) {
-			r.settle(t, string(text))
-			for _, b := range blocks(string(text)) {
+			r.settle(t, text)
+			for _, b := range blocks(text) {
 				printed, all := "", true
 				for _, line := range b.commands {
 					more, ran := r.follow(t, line)

@@ -19,24 +19,49 @@ import (
 
 var recipeFolder = flag.String("recipes", "../../.cache/recipes", "the folder in which the recipes are followed")
 
-// recipes has a function for each page whose outputs are recorded on a cluster. The function sets up what the page
-// assumes, and follows the page. why.md has none, because it goes on from the result of new-service.md.
-var recipes = map[string]func(t *testing.T, r *reader, page string){
-	"new-service.md":      followNewService,
-	"releases.md":         followNextRelease,
-	"launch.md":           followLaunch,
-	"ci.md":               followPipeline,
-	"log-in.md":           followLogIn,
-	"weekly.md":           followWeekly,
-	"tutorial-cluster.md": followTutorial,
+// recipe is a section whose outputs are recorded on a cluster. Its function sets up what the section assumes, and then
+// follows the section.
+type recipe struct {
+	page   section
+	follow func(t *testing.T, r *reader, page section)
 }
+
+var recipes = map[string]recipe{
+	"new-service":      {section{"kubernetes.md", "A new service"}, followNewService},
+	"releases":         {section{"releases.md", "Test a new image"}, followNextRelease},
+	"launch":           {section{"kubernetes.md", "A launch"}, followLaunch},
+	"ci":               {section{"ci.md", "In a cluster"}, followPipeline},
+	"log-in":           {section{"load.md", "A log-in"}, followLogIn},
+	"weekly":           {section{"weekly.md", "A pull request every week"}, followWeekly},
+	"tutorial-cluster": {section{"git.md", "From a test to a merged change"}, followTutorial},
+}
+
+// reasons is no recipe of its own, because it goes on from the result of the new service.
+var reasons = section{"values.md", "The reason for a value"}
 
 const manual = "../../docs"
 
-// isRecipe reports whether TestRecipes follows the page, or TestTutorial in test/kind.
-func isRecipe(page string) bool {
-	name := filepath.Base(page)
-	return filepath.Dir(page) == manual && (recipes[name] != nil || name == "why.md" || name == "tutorial-kind.md")
+// splitRecipes returns the parts of a page that TestRecipes follows, or TestTutorial in test/kind, and the other text.
+func splitRecipes(t *testing.T, page string) (recorded []string, other string) {
+	t.Helper()
+	whole, err := os.ReadFile(page)
+	must(t, err)
+	other = string(whole)
+	if page == filepath.Join(manual, "tutorial-kind.md") {
+		return []string{other}, ""
+	}
+	sections := []section{reasons}
+	for _, each := range recipes {
+		sections = append(sections, each.page)
+	}
+	for _, s := range sections {
+		if s.path() == page {
+			text := s.text(t)
+			recorded = append(recorded, text)
+			other = strings.Replace(other, text, "", 1)
+		}
+	}
+	return recorded, other
 }
 
 // TestRecipes types each command of the recipes as it stands, and writes the outputs into the pages.
@@ -45,11 +70,11 @@ func TestRecipes(t *testing.T) {
 	for _, name := range slices.Sorted(maps.Keys(recipes)) {
 		t.Run(name, func(t *testing.T) {
 			r := newReader(t, nil)
-			r.dir = filepath.Join(*recipeFolder, strings.TrimSuffix(name, ".md"))
+			r.dir = filepath.Join(*recipeFolder, name)
 			must(t, os.RemoveAll(r.dir))
 			must(t, os.MkdirAll(r.dir, 0o755))
 			r.mustType(t, "git config --global user.name a && git config --global user.email a@example.com", nil, 0)
-			recipes[name](t, r, filepath.Join(manual, name))
+			recipes[name].follow(t, r, recipes[name].page)
 		})
 	}
 }
@@ -60,11 +85,17 @@ func TestFlagsOfRecipesExist(t *testing.T) {
 	r.dir = t.TempDir()
 	pages, err := filepath.Glob(manual + "/*.md")
 	must(t, err)
-	for _, page := range slices.DeleteFunc(pages, func(page string) bool { return !isRecipe(page) }) {
-		text, err := os.ReadFile(page)
-		must(t, err)
+	var texts []string
+	for _, page := range pages {
+		recorded, _ := splitRecipes(t, page)
+		texts = append(texts, recorded...)
+	}
+	if want := len(recipes) + 2; len(texts) != want { // the reasons and the tutorial are the other two
+		t.Errorf("the manual has %d recorded parts, want %d", len(texts), want)
+	}
+	for _, text := range texts {
 		found := 0
-		for _, b := range blocks(string(text)) {
+		for _, b := range blocks(text) {
 			for _, line := range b.commands {
 				if strings.HasPrefix(line, "plimsoll ") {
 					found++
@@ -73,7 +104,7 @@ func TestFlagsOfRecipesExist(t *testing.T) {
 			}
 		}
 		if found == 0 {
-			t.Errorf("%s has no command of plimsoll", page)
+			t.Errorf("this recipe has no command of plimsoll:\n%s", text)
 		}
 	}
 }
@@ -95,13 +126,13 @@ func (r *reader) succeeding(t *testing.T, env []string) typist {
 	return func(line string) string { return r.mustType(t, line, env, 0) }
 }
 
-func followNewService(t *testing.T, r *reader, page string) {
+func followNewService(t *testing.T, r *reader, page section) {
 	s := newShop(t, r, demoManifests(""))
 	r.record(t, page, r.succeeding(t, s.env))
-	r.record(t, filepath.Join(manual, "why.md"), r.succeeding(t, s.env))
+	r.record(t, reasons, r.succeeding(t, s.env))
 }
 
-func followNextRelease(t *testing.T, r *reader, page string) {
+func followNextRelease(t *testing.T, r *reader, page section) {
 	s := newShop(t, r, demoManifests(shopValues))
 	s.deploy()
 	r.record(t, page, func(line string) string {
@@ -112,21 +143,21 @@ func followNextRelease(t *testing.T, r *reader, page string) {
 	})
 }
 
-func followLaunch(t *testing.T, r *reader, page string) {
+func followLaunch(t *testing.T, r *reader, page section) {
 	s := newShop(t, r, demoManifests(shopValues))
 	s.cluster.Kubectl(t, "-n", s.namespace, "create", "quota", "team", "--hard=requests.cpu=2,requests.memory=4Gi")
 	s.deploy()
 	r.record(t, page, r.succeeding(t, s.env))
 }
 
-func followLogIn(t *testing.T, r *reader, page string) {
+func followLogIn(t *testing.T, r *reader, page section) {
 	s := newShop(t, r, manifestsOf(logInImage, shopValues))
 	s.deploy()
 	r.record(t, page, r.succeeding(t, s.env))
 }
 
 // followPipeline also runs the generated job for a pull request that does not fit. The page shows that job's comment.
-func followPipeline(t *testing.T, r *reader, page string) {
+func followPipeline(t *testing.T, r *reader, page section) {
 	s := newShop(t, r, demoManifests(shopValues))
 	s.deploy()
 	r.record(t, page, r.succeeding(t, s.env))
@@ -146,7 +177,7 @@ func followPipeline(t *testing.T, r *reader, page string) {
 }
 
 // followWeekly also runs the generated pipeline with the page's kubeconfig, which has to open a pull request.
-func followWeekly(t *testing.T, r *reader, page string) {
+func followWeekly(t *testing.T, r *reader, page section) {
 	team := newTeam(t)
 	team.run(`ln -s "$(command -v kubectl)" ` + r.tools)
 	t.Cleanup(func() {
@@ -184,7 +215,7 @@ func followWeekly(t *testing.T, r *reader, page string) {
 // untilAVerdict is how long the tutorial tells its reader to wait after the rollout.
 const untilAVerdict = 11 * time.Minute
 
-func followTutorial(t *testing.T, r *reader, page string) {
+func followTutorial(t *testing.T, r *reader, page section) {
 	team := newTeam(t)
 	r.record(t, page, func(line string) string {
 		if strings.HasPrefix(line, "plimsoll verify") {

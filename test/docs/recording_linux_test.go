@@ -15,20 +15,45 @@ import (
 // pagePart matches a command, with the lines that continue it, or a block of output.
 var pagePart = regexp.MustCompile("(?m)^    (?:.*\\\\\n)*.+$|^```(?s:.*?)^```$")
 
+// section is the part of a page of the manual from a "##" heading to the next one.
+type section struct{ page, heading string }
+
+func (s section) path() string { return filepath.Join(manual, s.page) }
+
+// split returns the text of the section, and the text of the page before it and after it.
+func (s section) split(t *testing.T) (before, text, after string) {
+	t.Helper()
+	whole, err := os.ReadFile(s.path())
+	must(t, err)
+	title := "\n## " + s.heading + "\n"
+	before, rest, found := strings.Cut(string(whole), title)
+	if !found {
+		t.Fatalf("%s has no section %q", s.page, s.heading)
+	}
+	text, _, _ = strings.Cut(rest, "\n## ")
+	return before + title, text, rest[len(text):]
+}
+
+// text returns the section without its heading.
+func (s section) text(t *testing.T) string {
+	t.Helper()
+	_, text, _ := s.split(t)
+	return text
+}
+
 // typist types one command of a page, and returns the text that the page shows as the command's output.
 type typist func(line string) string
 
-// record saves the files of a page in the reader's folder, and types each command of the page. It writes each command's
+// record saves the files of a section in the reader's folder, and types each of its commands. It writes each command's
 // output into the "text" block that follows the command, so that nobody has to edit an output by hand.
-func (r *reader) record(t *testing.T, page string, typeLine typist) {
-	text, err := os.ReadFile(page)
-	must(t, err)
-	for _, file := range saved.FindAllStringSubmatch(string(text), -1) {
+func (r *reader) record(t *testing.T, page section, typeLine typist) {
+	text := page.text(t)
+	for _, file := range saved.FindAllStringSubmatch(text, -1) {
 		must(t, os.WriteFile(filepath.Join(r.dir, file[1]), []byte(file[2]), 0o644))
 	}
 	var outputs []string
 	var last string
-	for _, part := range pagePart.FindAllString(string(text), -1) {
+	for _, part := range pagePart.FindAllString(text, -1) {
 		if line, isCommand := strings.CutPrefix(part, "    "); isCommand {
 			last = typeLine(line)
 		} else if strings.HasPrefix(part, outputFence) {
@@ -40,12 +65,11 @@ func (r *reader) record(t *testing.T, page string, typeLine typist) {
 
 const outputFence = "```text\n"
 
-// writeOutputs puts the outputs into the "text" blocks of the page, in order. It reads the page again, because somebody
-// may have edited the page's sentences while the commands ran.
-func writeOutputs(t *testing.T, page string, outputs []string) {
-	text, err := os.ReadFile(page)
-	must(t, err)
-	filled := pagePart.ReplaceAllStringFunc(string(text), func(part string) string {
+// writeOutputs puts the outputs into the "text" blocks of the section, in order. It reads the page again, because
+// somebody may have edited the page's sentences while the commands ran.
+func writeOutputs(t *testing.T, page section, outputs []string) {
+	before, text, after := page.split(t)
+	filled := pagePart.ReplaceAllStringFunc(text, func(part string) string {
 		if !strings.HasPrefix(part, outputFence) {
 			return part
 		}
@@ -56,7 +80,7 @@ func writeOutputs(t *testing.T, page string, outputs []string) {
 		outputs = outputs[1:]
 		return outputFence + output + "\n```"
 	})
-	must(t, os.WriteFile(page, []byte(filled), 0o644))
+	must(t, os.WriteFile(page.path(), []byte(before+filled+after), 0o644))
 }
 
 var (
@@ -65,18 +89,18 @@ var (
 	heading       = regexp.MustCompile(`\A## (.*)`)
 )
 
-// writeComment replaces the quoted comment of the page. The heading becomes bold text, to add no section.
-func writeComment(t *testing.T, page, comment string) {
-	text, err := os.ReadFile(page)
-	must(t, err)
-	if !quotedComment.Match(text) {
+// writeComment replaces the quoted comment of the section. The heading becomes bold text, to add no section.
+func writeComment(t *testing.T, page section, comment string) {
+	before, text, after := page.split(t)
+	if !quotedComment.MatchString(text) {
 		t.Fatalf("%s quotes no comment", page)
 	}
 	var quoted strings.Builder
 	for line := range strings.Lines(heading.ReplaceAllString(strings.TrimSpace(comment), "**$1**")) {
 		quoted.WriteString(strings.TrimRight("> "+line, " \n") + "\n")
 	}
-	must(t, os.WriteFile(page, quotedComment.ReplaceAllLiteral(text, []byte(quoted.String())), 0o644))
+	filled := quotedComment.ReplaceAllLiteralString(text, quoted.String())
+	must(t, os.WriteFile(page.path(), []byte(before+filled+after), 0o644))
 }
 
 // typeAtTerminal runs a command at a terminal, and agrees to any plan. It returns the command's standard output.

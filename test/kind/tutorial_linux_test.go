@@ -39,6 +39,7 @@ func TestTutorial(t *testing.T) {
   exit 1
 fi`)
 	t.Cleanup(func() { p.run(0, "kind delete cluster") })
+	p.run(0, "git config --global user.name a && git config --global user.email a@example.test")
 	page := filepath.Join(top, "docs", "tutorial-kind.md")
-	p.run(0, "git clone -q "+top+" plimsoll && cd plimsoll && "+built.Program(t, "test/docs/record")+" "+page+" HEAD")
+	p.run(0, "git clone -q "+top+" plimsoll && cd plimsoll && "+built.Program(t, "test/docs/record")+" "+page)
 }

@@ -17,30 +17,39 @@ import (
 var (
 	part = regexp.MustCompile("(?m)^    (\\S.*)$|^```(.*)\n((?s:.*?))^```$")
 	// ticker is a line that a terminal overwrites.
-	ticker  = regexp.MustCompile(`(?m)^ *\d+  \S+  [\dms]+ \(.*\n`)
-	version = regexp.MustCompile(`at commit \w+`)
+	ticker = regexp.MustCompile(`(?m)^ *\d+  \S+  [\dms]+ \(.*\n`)
 )
 
 func main() {
-	if len(os.Args) != 3 {
-		log.Fatal("usage: record TUTORIAL.md COMMIT")
+	if len(os.Args) != 2 {
+		log.Fatal("usage: record PAGE.md[#HEADING]")
 	}
-	if err := record(os.Args[1], os.Args[2]); err != nil {
+	page, heading, _ := strings.Cut(os.Args[1], "#")
+	if err := record(page, heading); err != nil {
 		log.Fatal(err)
 	}
 }
 
-func record(page, commit string) error {
-	text, err := os.ReadFile(page)
+// record follows the section of the page that has this "##" heading, or the whole page if the heading is empty.
+func record(page, heading string) error {
+	whole, err := os.ReadFile(page)
 	if err != nil {
 		return err
+	}
+	text := string(whole)
+	if heading != "" {
+		_, rest, found := strings.Cut(text, "\n## "+heading+"\n")
+		if !found {
+			return fmt.Errorf("%s has no section %q", page, heading)
+		}
+		text, _, _ = strings.Cut(rest, "\n## ")
 	}
 	outputs, err := os.MkdirTemp("", "tutorial")
 	if err != nil {
 		return err
 	}
 	defer func() { _ = os.RemoveAll(outputs) }()
-	script, parts := "", part.FindAllStringSubmatch(string(text), -1)
+	script, parts := "", part.FindAllStringSubmatch(text, -1)
 	for i, p := range parts {
 		switch {
 		case p[1] != "":
@@ -59,7 +68,7 @@ func record(page, commit string) error {
 		return err
 	}
 	i := -1
-	filled := part.ReplaceAllStringFunc(version.ReplaceAllString(string(text), "at commit "+commit), func(was string) string {
+	filled := part.ReplaceAllStringFunc(text, func(was string) string {
 		if i++; parts[i][1] != "" || err != nil {
 			return was
 		}
@@ -70,5 +79,5 @@ func record(page, commit string) error {
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(page, []byte(filled), 0o644)
+	return os.WriteFile(page, []byte(strings.Replace(string(whole), text, filled, 1)), 0o644)
 }

@@ -53,13 +53,13 @@ func (m manual) release(t *testing.T, workload string, r release) {
 // declareGate returns the token.
 func (m manual) declareGate(t *testing.T, workload string) string {
 	m.follow(t, "operator.md", "Install", "plimsoll-run")
-	sum := regexp.MustCompile(`[0-9a-f]{64}`).FindString(m.follow(t, "gates.md", "Gate a rollout", ""))
+	sum := regexp.MustCompile(`[0-9a-f]{64}`).FindString(m.follow(t, "operator.md", "Gate a rollout", ""))
 	m.kubectl(t, "create", "configmap", "web-scenarios", fmt.Sprintf(`--from-literal=scenarios.yaml=
 workload: {kind: kubernetes, object: %s, port: 8080, containers: [{name: app}]}
 traffic: {hits: [{name: work, path: /work}], timeout: 3s}
 scenarios: [{name: soak, kind: soak, rate: 20/s, warmup: 2s, for: 15s}]
 slos: [p95 < 1s, errors < 5%%]`, workload))
-	m.Apply(t, m.namespace, strings.NewReplacer("THE-SHA-256", `"`+sum+`"`, "rollout/web", workload).Replace(yamlOf(t, "gates.md", "Gate a rollout")))
+	m.Apply(t, m.namespace, strings.NewReplacer("THE-SHA-256", `"`+sum+`"`, "rollout/web", workload).Replace(yamlOf(t, "operator.md", "Gate a rollout")))
 	m.kubectl(t, "patch", "loadtest/web", "--type=merge", "-p", `{"spec":{"gate":{"notMeasured":"pass"}}}`)
 	return m.kubectl(t, "get", "secret/plimsoll-gate", "-o", "go-template={{.data.token | base64decode}}")
 }
@@ -86,9 +86,9 @@ func TestLongGates(t *testing.T) {
 		m := begin(t)
 		m.ArgoRollouts(t, m.namespace)
 		m.declareGate(t, "rollout/web")
-		m.follow(t, "gates.md", "Argo Rollouts", "")
+		m.follow(t, "operator.md", "Argo Rollouts", "")
 		m.kubectl(t, "patch", "analysistemplate/plimsoll", "--type=json", "-p", `[{"op":"replace","path":"/spec/args/4/value","value":"http://`+address+`"}]`)
-		m.Apply(t, m.namespace, "apiVersion: argoproj.io/v1alpha1\nkind: Rollout\nmetadata: {name: web}\nspec:"+webPod+yamlOf(t, "gates.md", "Argo Rollouts")+webService)
+		m.Apply(t, m.namespace, "apiVersion: argoproj.io/v1alpha1\nkind: Rollout\nmetadata: {name: web}\nspec:"+webPod+yamlOf(t, "operator.md", "Argo Rollouts")+webService)
 		m.awaitField(t, "rollout/web", ".status.phase", "Healthy")
 		for _, r := range releases {
 			m.release(t, "rollout/web", r)
@@ -107,7 +107,7 @@ func TestLongGates(t *testing.T) {
 	t.Run("Flagger", func(t *testing.T) {
 		m := begin(t)
 		m.Flagger(t, m.namespace)
-		hooks := strings.NewReplacer("THE-TOKEN", `"`+m.declareGate(t, "deploy/web")+`"`, "plimsoll-operator.plimsoll", address).Replace(yamlOf(t, "gates.md", "Flagger"))
+		hooks := strings.NewReplacer("THE-TOKEN", `"`+m.declareGate(t, "deploy/web")+`"`, "plimsoll-operator.plimsoll", address).Replace(yamlOf(t, "operator.md", "Flagger"))
 		m.Apply(t, m.namespace, webDeployment+`---
 apiVersion: networking.k8s.io/v1
 kind: Ingress
