@@ -21,7 +21,7 @@ func checkField(c *CheckRules) field {
 				doc: "By how much memory may grow in an hour without being called a leak, as while a cache " +
 					"fills slowly. `tune` then waits until that memory has settled."},
 			{key: "max_speedup", value: scalar(&c.MaxSpeedup, whole(1, 20)),
-				doc: "How many times the soak's rate [the leak test](memory.md#leaks) may send, also to shared " +
+				doc: "How many times the soak's rate [the leak test](releases.md#leaks) may send, also to shared " +
 					"dependencies. By default that is 20 if the copy talks only to Pods of the test, and else 1."},
 		}
 	}

@@ -66,7 +66,7 @@ func fileFields(d *draft) []field {
 		must(field{key: "scenarios", value: list(&d.shapes, 1, scenarioValue),
 			doc: "The load patterns to test."}),
 		must(field{key: "slos", value: slosOrAuto(&d.File),
-			doc: "The conditions that every scenario must meet, or [auto](rate-and-slos.md#without-an-slo). " +
+			doc: "The conditions that every scenario must meet, or [auto](kubernetes.md#the-rate-and-the-slos). " +
 				"OOM kills and restarts also fail a trial, unless an SLO allows them."}),
 		jobField(d),
 		checkField(&d.Tuning.Check),

@@ -90,7 +90,7 @@ func loginValue(l *Login) value {
 	steps := func() field {
 		return field{key: "steps", value: stepsValue(len(l.Before)+1, l.stepValue),
 			doc: "Several requests in place of one, for example to " +
-				"[log in through a form](log-in.md). " +
+				"[log in through a form](load.md#a-log-in). " +
 				"Each has the keys of a request, and `save`."}
 	}
 	l.Hit.setDefaults()

@@ -135,7 +135,7 @@ func messageValue(h *Hit) value {
 			{key: "headers", value: variables(&h.Headers, headerNames),
 				doc: "Message headers, or the fields of a Redis stream entry. Values may contain templates. For Kafka, the header `key` sets the record's key."},
 			{key: "body", value: source(&h.Body, &h.BodyMarked, forBody), doc: "The message, as a [template](#templates). In a Redis stream, it becomes the entry's field `body`."},
-			{key: "data", value: dataValue(&h.Data), doc: "A [file of rows](files.md#data-files) to fill templates from."},
+			{key: "data", value: dataValue(&h.Data), doc: "A [file of rows](load.md#data-files) to fill templates from."},
 			{key: "sample", value: scalar(&h.Path, text()), doc: "A file of messages to send: one JSON value per line, or [saved from a broker](workers.md#saved-messages). Replaces `body` and `data`."},
 		}
 	})

@@ -252,5 +252,5 @@ put one of the functions below before the column's name. ` + "`plimsoll validate
 
 ` + "`{{.name | json}}` is the same as `{{json .name}}`. To send binary data in a body, store it as base64 and write `{{base64decode .name}}`" + `.
 
-Requests use the rows of a [data file](files.md#data-files) in order, and then start over.
+Requests use the rows of a [data file](load.md#data-files) in order, and then start over.
 `

@@ -204,7 +204,7 @@ func scenarioVariants(s *shapeDraft) []variant {
 		)},
 		{"soak", "a constant rate, to confirm values and find leaks", kind(
 			must(field{key: "rate", value: hits(&s.rate), doc: "The rate, which stays the same."}),
-			must(field{key: "for", value: scalar(&s.length, durationOrAuto(minStage, longest)), doc: "The length of the scenario, including the warm-up. With `auto`, `tune` runs it [until usage levels off](memory.md)."}),
+			must(field{key: "for", value: scalar(&s.length, durationOrAuto(minStage, longest)), doc: "The length of the scenario, including the warm-up. With `auto`, `tune` runs it [until usage levels off](values.md#what-confirmed-means)."}),
 		)},
 		{"steps", "a staircase of rates, each held", kind(
 			must(field{key: "from", value: hits(&s.from), doc: "The rate of the first step."}),

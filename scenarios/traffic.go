@@ -218,7 +218,7 @@ func trafficFields(d *draft) []field {
 			doc: "The rate is one that Plimsoll suggested and you accepted with Enter, so results warn of it. " +
 				"Delete this key once you know the peak."},
 		{key: "repeat_rare", value: scalar(&t.RepeatRare, choice(RepeatReads, RepeatAll, RepeatNone)),
-			doc: "Which [rare requests](rate-and-slos.md#rare-requests) `tune` repeats after each trial. " +
+			doc: "Which [rare requests](load.md#rare-requests) `tune` repeats after each trial. " +
 				"Default: reads, so no write is repeated."},
 		{key: "protocol", value: scalar(&t.Protocol, protocols()),
 			doc: "How requests are sent. http/2 and grpc use TLS for https URLs, and cleartext HTTP/2 (h2c) otherwise."},
@@ -241,7 +241,7 @@ func trafficFields(d *draft) []field {
 		{key: "queue", value: optional(&t.Queue, func(q *Queue) value { return queueValue(q, messages) }),
 			doc: "Sends messages to a [worker](workers.md), in place of requests."},
 		{key: "login", value: optional(&t.Login, loginValue),
-			doc: "An unmeasured [log-in request](log-in.md) that gets a token or a session for the other requests."},
+			doc: "An unmeasured [log-in request](load.md#a-log-in) that gets a token or a session for the other requests."},
 		{key: "users", value: optional(&t.Users, usersValue),
 			doc: "[Simulated users](load.md#sessions-and-cookies) that keep cookies. Not available with gRPC or `traffic.command`."},
 		{key: "setup", value: list(&t.Setup, 1, aroundValue), doc: "Unmeasured requests, sent once and in order before each load test, for example to create test data."},
@@ -333,7 +333,7 @@ func callFields(h *Hit) []field {
 				"Each value is a [source](#a-source), and Plimsoll escapes it."},
 		{key: "multipart", value: formValue(h, true),
 			doc: "The fields and files of an [upload](load.md#uploads), in place of `body`."},
-		{key: "data", value: dataValue(&h.Data), doc: "A [data file](files.md#data-files) with values for `{{.column}}` templates, one row per request."},
+		{key: "data", value: dataValue(&h.Data), doc: "A [data file](load.md#data-files) with values for `{{.column}}` templates, one row per request."},
 		{key: "expect", value: object(nil, "expect of a request", func() []field { return expectFields(h) }), doc: "Which replies count as success."},
 	}
 }

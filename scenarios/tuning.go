@@ -129,7 +129,7 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 				"[saves something](values.md#the-memory-limit). `lowest` asks for the lowest safe limit."},
 		{key: "pile_up", value: object(nil, "tuning.pile_up", func() []field { return pileUpFields(&t.PileUp) }),
 			doc: "How `tune` tests the memory of the requests that " +
-				"[wait while a dependency stalls](memory.md#a-stall)."},
+				"[wait while a dependency stalls](values.md#a-stall)."},
 		{key: "budget", value: object(nil, "tuning.budget", func() []field {
 			return []field{
 				{key: "trials", value: scalar(&t.MaxTrials, whole(1, 1000)), doc: "The maximum number of trials in a search. A few final checks, such as the burst, run on top of this number."},

@@ -153,7 +153,7 @@ func visitValue(requests []Hit, isPause []bool) value {
 			{key: "weight", value: scalar(&weight, number(0, 1_000_000)),
 				doc: "How often this visit begins, relative to the other entries."},
 			{key: "data", value: dataValue(&first.Data),
-				doc: "A [data file](files.md#data-files). All steps of one visit get the same row."},
+				doc: "A [data file](load.md#data-files). All steps of one visit get the same row."},
 			must(field{key: "steps", value: stepsValue(len(steps), func(i int) value { return stepValue(steps[i]) }),
 				doc: "The requests of the [visit](load.md#visits), in order. They share their cookies."}),
 		}

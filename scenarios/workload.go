@@ -190,7 +190,7 @@ func workloadVariants(w *Workload) []variant {
 					"manifests, or manifests for tests, relative to the scenario file."},
 			hostsField(w),
 			{key: "header_from", value: list(&w.HeaderFrom, 0, func(s *string) value { return scalar(s, text()) }),
-				doc: "[Secret headers](kubernetes.md) for every request, each written as for `--header-from`, such as " +
+				doc: "[Secret headers](load.md#a-token) for every request, each written as for `--header-from`, such as " +
 					"`Authorization=Bearer env:API_TOKEN`. That flag replaces a header of the same name."},
 		}},
 		{"docker", "an image or Compose services, in a container engine", append([]field{kind}, dockerFields(w,

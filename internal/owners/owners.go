@@ -1,5 +1,5 @@
 // Package owners reads what the owners of a workload have decided about its requests and limits, in annotations on it
-// or on its namespace. docs/owners.md has the rules for users. The package is pure.
+// or on its namespace. docs/weekly.md has the rules for users. The package is pure.
 package owners
 
 import (

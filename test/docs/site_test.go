@@ -51,13 +51,6 @@ func TestSite(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, name := range written {
-		text, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if strings.HasPrefix(string(text), "# Moved\n") {
-			continue // the page only keeps an old address working
-		}
 		page := strings.TrimSuffix(filepath.Base(name), ".md")
 		if page != "README" && !strings.Contains(pages["index.html"], `href="`+page+`/"`) {
 			t.Errorf("docs/README.md, and so the menu, does not have %s.md", page)
