@@ -37,7 +37,7 @@ and which HPA or ScaledObject fits.
 Exits 1 if even the lowest rate fails, and 3 if the capacity could not be measured.`,
 		Example: `  plimsoll capacity deploy/web --path /orders
   plimsoll capacity deploy/web --peak 2000/s --zones 3         how many Pods for the peak?
-  plimsoll capacity chart/ --path /orders --peak 300/s         a service that is not deployed yet
+  plimsoll capacity k8s/ --path /orders --peak 300/s           a service that is not deployed yet
   plimsoll capacity deploy/web -o hpa > hpa.yaml
   plimsoll capacity -f scenarios.yaml --slo 'p99 < 100ms'
   plimsoll capacity http://127.0.0.1:8080/ --max-rate 1000/s`,
