@@ -41,7 +41,7 @@ var left = []struct {
 	{regexp.MustCompile(`image --push|kind load`), "needs a registry or kind; internal/kubernetes/image and test/e2e/kube have such runs"},
 	{regexp.MustCompile(`plimsoll (apply|(check|tune|capacity|envelope) deploy/)`), "takes many minutes in a cluster; test/e2e/kube has such runs"},
 	{regexp.MustCompile(`plimsoll (check|tune) (-l |load-tests/)`), "needs several workloads and their files; internal/session/fleet and test/e2e/kube have such runs"},
-	{regexp.MustCompile(`plimsoll (check|tune|init) (k8s|charts)/`), "needs a cluster; test/e2e/kube has such runs"},
+	{regexp.MustCompile(`plimsoll (check|tune|capacity|init) (k8s|charts)/`), "needs a cluster; test/e2e/kube has such runs"},
 	{regexp.MustCompile(`plimsoll tune -[nA] `), "tests whole namespaces; test/scan and test/e2e/kube have such runs"},
 	{regexp.MustCompile(`plimsoll tune (cron)?job/`), "needs a Job; test/e2e/kube has such runs"},
 	{regexp.MustCompile(`plimsoll (verify|init) .*--prometheus-url`), "needs the history of a Prometheus; internal/production and test/e2e/kube have one"},
