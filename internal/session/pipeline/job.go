@@ -52,7 +52,7 @@ func (j *Job) Run(ctx context.Context) (code int, err error) {
 	j.private = map[string]string{}
 	for _, name := range []string{"GITHUB_TOKEN", "GITLAB_TOKEN", "SUBMODULE_TOKEN", "KUBECONFIG_TEXT"} {
 		j.private[name] = os.Getenv(name)
-		os.Unsetenv(name)
+		_ = os.Unsetenv(name) // the name is valid
 	}
 	if j.private["GITLAB_TOKEN"] != "" {
 		j.Say("WARNING: your build can read GITLAB_TOKEN. Set its environment scope to plimsoll-publish.")

@@ -59,9 +59,11 @@ func (j *Job) checkInCluster(ctx context.Context, check []string, built versions
 	defer remove()
 	if j.Mode == ci.Kind {
 		tools, _ := filepath.Abs(".plimsoll/tools") // the script puts kind there, unless the runner has it
-		os.Setenv("PATH", os.Getenv("PATH")+":"+tools)
+		if err := os.Setenv("PATH", os.Getenv("PATH")+":"+tools); err != nil {
+			return 0, err
+		}
 		name := fmt.Sprint("plimsoll-", os.Getpid())
-		defer program(context.WithoutCancel(ctx), "sh", "-c", "kind delete cluster --name "+name).Run()
+		defer cleanUp("sh", "-c", "kind delete cluster --name "+name)
 		start := program(ctx, "sh", "-ec", ci.StartKind, "sh", name, j.Namespace, built.image, built.beforeImage)
 		if err := start.Run(); err != nil {
 			return 0, fmt.Errorf("kind did not start: %w", err)
@@ -83,7 +85,7 @@ func (j *Job) checkOnRunner(ctx context.Context, check []string, before string) 
 	if _, err := exec.LookPath("sudo"); err == nil && os.Getuid() != 0 {
 		check = append([]string{"sudo", "-E", "env", "PATH=" + os.Getenv("PATH")}, check...)
 		user := strconv.Itoa(os.Getuid())
-		defer program(context.WithoutCancel(ctx), "sudo", "chown", "-R", user, ".", cmp.Or(before, ".")).Run()
+		defer cleanUp("sudo", "chown", "-R", user, ".", cmp.Or(before, "."))
 	}
 	if before == "" {
 		code := codeOf(program(ctx, append(check, "-o", "json="+baselineFile)...))
@@ -117,8 +119,8 @@ func useKubeconfig(text, secret string) (remove func(), _ error) {
 	}
 	folder, err := os.MkdirTemp("", "plimsoll")
 	if err == nil && text != "" {
-		os.Setenv("KUBECONFIG", folder+"/kubeconfig")
-		err = os.WriteFile(folder+"/kubeconfig", []byte(text), 0o600)
+		file := folder + "/kubeconfig"
+		err = cmp.Or(os.Setenv("KUBECONFIG", file), os.WriteFile(file, []byte(text), 0o600))
 	}
 	return func() { os.RemoveAll(folder) }, err
 }
@@ -132,6 +134,9 @@ func program(ctx context.Context, words ...string) *exec.Cmd {
 	command.Cancel = func() error { return command.Process.Signal(syscall.SIGTERM) }
 	return command
 }
+
+// cleanUp runs a command even if the job was cancelled. A failure is in the job's log, and changes no result.
+func cleanUp(words ...string) { _ = program(context.Background(), words...).Run() }
 
 // codeOf runs a command of Plimsoll, and returns its exit code.
 func codeOf(command *exec.Cmd) int {
