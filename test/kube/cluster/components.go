@@ -32,7 +32,7 @@ func (p plan) controlPlane() []component {
 		{name: "containerd", early: true, command: []string{p.program("containerd", "containerd"), "-c", p.file("containerd.toml")}},
 		// Without notices of progress, the API server loses its watches of quiet kinds at each compaction of an old etcd.
 		// A new etcd would refuse the flag for that, but ignores the variable.
-		{name: "etcd", early: true, command: []string{"env", "ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL=5s",
+		{name: "etcd", early: true, command: []string{"/usr/bin/env", "ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL=5s",
 			p.program("kubernetes", "etcd"), "--data-dir", p.file("etcd"), "--unsafe-no-fsync"}},
 		{name: "kube-apiserver", early: true, command: []string{p.program("kubernetes", "kube-apiserver"),
 			"--etcd-servers", "http://127.0.0.1:2379", "--service-cluster-ip-range", p.services(),
