@@ -136,8 +136,8 @@ func (b *planLines) lack(missing []preflight.Missing) {
 // sends names the load, and the most that the dependencies may get.
 func (b *planLines) sends(file scenarios.File, estimate Estimate) {
 	text := sent(file)
-	if estimate.Bursts { // the trial for the loss of a Pod may send more than a burst
-		text += "; briefly up to " + units.Rate(trial.MostAbovePeak*file.PeakRate())
+	if estimate.Bursts {
+		text += "; briefly up to " + units.Rate(max(trial.BurstFactor, trial.MostAbovePeak)*file.PeakRate())
 	}
 	if most := file.Tuning.Check.MaxSpeedup; estimate.TestsLeaks && most > 1 {
 		text += fmt.Sprintf("; then up to %d times as much, to find leaks", most)

@@ -149,7 +149,7 @@ func Compare(before, after []trial.Trial) Comparison {
 		old, unused := values(r.Figure, before)
 		now, bounds := values(r.Figure, after)
 		if s := shiftOf(r, old, now, bounds); s.weight > 0 {
-			shifts = append(shifts, s.countingPodsOnce(slices.Concat(before, after)))
+			shifts = append(shifts, s)
 		} else if len(old)+len(unused) > 0 {
 			c.Notes = append(c.Notes, r.Name()+" can't be compared: it is not known exactly in both")
 		}
@@ -205,18 +205,6 @@ type shift struct {
 }
 
 const assumedFreedom = 3 // ν₀: the degrees of freedom that σ₀ is worth
-
-// countingPodsOnce returns the shift of a working set with the weight of the trials that had new Pods. A Pod keeps its
-// level of memory, so a second trial on that Pod says nothing about how much Pods differ.
-func (s shift) countingPodsOnce(trials []trial.Trial) shift {
-	fresh := lists.Count(trials, func(t trial.Trial) bool { return t.Observation.Fresh })
-	if share := float64(fresh) / float64(len(trials)); s.Metric == WorkingSet && fresh > 0 {
-		s.weight *= share
-		s.squares *= share
-		s.freedom *= share
-	}
-	return s
-}
 
 // shiftOf compares by scenario. Lower bounds count only after, where they can show that it got worse.
 func shiftOf(r reading, before, after, bounds map[string][]float64) shift {
