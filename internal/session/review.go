@@ -21,8 +21,6 @@ type review struct {
 	live live.Review
 	// cost compares the cost of a request with production. It is nil if that cost is not known.
 	cost *trial.Production
-	// isCostUnread is true if that comparison was due, and Prometheus has not answered.
-	isCostUnread bool
 	// rareFailure says how a rare request has failed at the values, or is empty.
 	rareFailure string
 	// addedPods is how many more Pods the HPA would have run with the values.
@@ -60,7 +58,6 @@ func (r *run) reviewValues(ctx context.Context, trials []trial.Trial, values *tr
 	if r.bed.Deployed != nil {
 		machine, warnings := r.describeNodes(ctx, trials)
 		v.cost = r.compareRequestCost(trials, values)
-		v.isCostUnread = r.evidence.IsCostUnread
 		values.Machine = &machine
 		values.Production = v.cost
 		values.Warnings = append(values.Warnings, warnings...)
@@ -78,7 +75,7 @@ func (r *run) reviewReport(ctx context.Context, trials []trial.Trial, report *re
 	report.Machine.Processor = machine.Processor
 	report.Production = r.compareRequestCost(trials, nil)
 	report.Warnings = slices.Concat(report.Warnings, warnings)
-	return review{cost: report.Production, isCostUnread: r.evidence.IsCostUnread}
+	return review{cost: report.Production}
 }
 
 // addDrift warns if the same requests have cost more CPU in one trial than in another, by more than the headroom.

@@ -34,11 +34,8 @@ func (v review) productionNeedsMore() string { return v.live.Doubt }
 // rareRequestHasFailed returns a reason if a rare request, which had worked with generous limits, fails at the values.
 func (v review) rareRequestHasFailed() string { return v.rareFailure }
 
-// productionCostsMore returns a reason if a request costs more in production than it did in the trials, or may do so.
+// productionCostsMore returns a reason if a request costs more in production than it did in the trials.
 func (v review) productionCostsMore() string {
-	if v.isCostUnread {
-		return "the trials passed, but they could not be compared with production, because Prometheus was not read"
-	}
 	if v.cost == nil || v.cost.Cause == "" {
 		return ""
 	}

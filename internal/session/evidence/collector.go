@@ -30,8 +30,6 @@ func (t Tested) isLive() bool { return t.Deployed != nil && t.Version.Deployed }
 type Collector struct {
 	// Live has the readings of CPU and memory so far.
 	Live *live.Evidence
-	// IsCostUnread is true if the Prometheus that the user has named could not tell what a request costs.
-	IsCostUnread bool
 
 	source Source
 	tested Tested

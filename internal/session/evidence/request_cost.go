@@ -74,7 +74,6 @@ func (c *Collector) explainUnreadCost(err error, isSearch bool) (Remarks, error)
 	if fault.KindOf(err) == fault.Input {
 		return Remarks{}, err
 	}
-	c.IsCostUnread = true
 	warning := "not compared with production: " + err.Error() + "; correct that, or pass --ignore-production"
 	return Remarks{Warnings: []string{warning}}, nil
 }
