@@ -17,7 +17,7 @@ fi
   read -r kubernetes
   read -r containerd
   read -r runc
-} < <(go run ./test/kube/cluster build kubernetes containerd runc)
+} < <(PLIMSOLL_KUBERNETES=1.34.3 go run ./test/kube/cluster build kubernetes containerd runc)
 kubernetes=$kubernetes/conda/bin
 version=$("$kubernetes/kubeadm" version -o short)
 compile() { go -C "$1" build -trimpath -tags kubeadm -ldflags '-s -w' -o "$cache/$3" "$2"; }

@@ -129,7 +129,7 @@ func (s site) tryFeature(t *testing.T, f features.Feature, flags ...string) feat
 		flags = append(flags, "--load-namespace", other.ns)
 		defer func() {
 			events := s.Kubectl(t, "-n", other.ns, "get", "events")
-			if !strings.Contains(events, features.TemplateContainer) {
+			if !strings.Contains(events, kube.PickyImage) {
 				t.Errorf("no Pod with the template has run in the other namespace:\n%s", events)
 			}
 		}()
