@@ -68,7 +68,7 @@ func TestAUsualPlanIsShort(t *testing.T) {
 	short := text.short.String()
 	lines := slices.Collect(strings.Lines(short))
 	if len(lines) > 9 || slices.ContainsFunc(lines, func(line string) bool { return len(line) > 101 }) ||
-		!strings.Contains(short, "live databases") || !strings.Contains(short, "up to 100/s (150/s if") {
+		!strings.Contains(short, "live databases") || !strings.Contains(short, "briefly up to 150/s") {
 		t.Errorf("want 9 lines of 100 columns at most, with what is shared and the highest rate:\n%s", short)
 	}
 	for _, want := range []string{"VPAs", "NetworkPolicies", "Service copy"} {
