@@ -184,36 +184,94 @@ func TestABuildGetsNoTokenAndNoSecretOfTheTest(t *testing.T) {
 	}
 }
 
-// GitHub has the secrets for the job if a person has labelled an update of Dependabot.
 func TestAForkAndDependabotGetNoSecretWhateverTheLabels(t *testing.T) {
 	withSecret := inMode(ci.Kind)
 	withSecret.Secrets = []string{"API_TOKEN"}
 	for _, isFork := range []bool{false, true} {
 		r := newPullRequest(t, 0)
 		r.Fork, r.Dependabot = isFork, !isFork
+		r.ByLabel = isFork // a label on Dependabot's update starts no such job
 		r.Secrets = map[string]string{
 			"API_TOKEN": "hunter22", "REGISTRY_PASSWORD": "hunter22", "SUBMODULE_TOKEN": "hunter22",
 		}
 		r.Labels = []string{"dependencies", "accept-web-abc", "accept-web-kind-abc"}
-		for _, r.ByLabel = range []bool{false, true} {
-			for _, release := range []ci.Pipeline{webRelease, withSecret} {
-				printed := runJob(t, r, "github", release, 2, "get none of the secrets")
-				if strings.Contains(printed, "built:") || strings.Contains(printed, "called:") {
-					t.Errorf("the job has run something:\n%s", printed)
-				}
-			}
-			for _, release := range []ci.Pipeline{webRelease, withSecret, inMode(ci.Kind), inMode(ci.Runner)} {
-				script := strings.Join(r.Command(t, textOf(t, "github", release)).Args, " ")
-				if strings.Contains(script, "hunter22") || strings.Contains(script, "REAL_PLIMSOLL") { // the kubeconfig
-					t.Errorf("a step in the mode %s gets a secret:\n%s", release.Mode, script)
-				}
+		for _, release := range []ci.Pipeline{webRelease, withSecret} {
+			printed := runJob(t, r, "github", release, 2, "get none of the secrets")
+			if strings.Contains(printed, "built:") || strings.Contains(printed, "called:") {
+				t.Errorf("the job has run something:\n%s", printed)
 			}
 		}
-		if r.Dependabot {
-			runJob(t, r, "github", inMode(ci.Kind), 2, "a label starts no test")
+		for _, release := range []ci.Pipeline{webRelease, withSecret, withSubmodules(ci.Kind), withSubmodules(ci.Runner)} {
+			script := strings.Join(r.Command(t, textOf(t, "github", release)).Args, " ")
+			if strings.Contains(script, "hunter22") || strings.Contains(script, "REAL_PLIMSOLL") { // the kubeconfig
+				t.Errorf("a step in the mode %s gets a secret:\n%s", release.Mode, script)
+			}
 		}
-		r.ByLabel = false
-		runJob(t, r, "github", inMode(ci.Kind), 0, "plimsoll check")
+		runJob(t, r, "github", withSubmodules(ci.Kind), 0, "plimsoll check")
+	}
+}
+
+func withSubmodules(mode string) ci.Pipeline {
+	p := inMode(mode)
+	p.HasSubmodules = true
+	return p
+}
+
+// If a person labels Dependabot's update, GitHub sends each secret that the workflow names to the runner. The update
+// may have changed the workflow's actions, so none may run. The required check repeats the commit's last result.
+func TestALabelOnDependabotsUpdateStartsNoActionBesideASecret(t *testing.T) {
+	r := newPullRequest(t, 0)
+	if _, err := exec.LookPath("jq"); err != nil {
+		t.Skip("needs jq")
+	}
+	gh := "#!/bin/sh\ncase $2 in */commits/abc/check-runs?check_name=limits_test-web*) jq -r \"$4\" runs ;; esac\n"
+	if err := os.WriteFile(filepath.Join(filepath.Dir(r.Program), "gh"), []byte(gh), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	r.Dependabot, r.ByLabel = true, true
+	for _, release := range []ci.Pipeline{webRelease, withSubmodules(ci.Kind), withSubmodules(ci.Runner)} {
+		var file struct{ Jobs map[string]any }
+		if err := yaml.Unmarshal(textOf(t, "github", release), &file); err != nil {
+			t.Fatal(err)
+		}
+		required := "limits" + release.Suffix()
+		if text := fmt.Sprint(file.Jobs[required]); strings.Contains(text, "uses:") || strings.Contains(text, "secrets") {
+			t.Errorf("the required check has an action or a secret: %s", text)
+		}
+		delete(file.Jobs, required)
+		r.Tested = "skipped"
+		for name := range file.Jobs {
+			r.Job = strings.TrimSuffix(name, release.Suffix())
+			runJob(t, r, "github", release, 0, forge.Skipped)
+		}
+		r.Job = "limits"
+		for _, c := range []struct {
+			tested, earlier string
+			code            int
+		}{
+			{"skipped", ``, 1},
+			{"skipped", `, {"id": 2, "conclusion": "failure"}, {"id": 1, "conclusion": "success"}`, 1},
+			{"skipped", `, {"id": 1, "conclusion": "failure"}, {"id": 2, "conclusion": "success"}`, 0},
+			{"failure", `, {"id": 1, "conclusion": "success"}`, 1},
+			{"cancelled", ``, 1},
+			{"success", ``, 0},
+		} {
+			inFolder(t, r.Checkout, `echo '{"check_runs": [{"id": 3, "conclusion": "skipped"}`+c.earlier+`]}' >runs`)
+			r.Tested = c.tested
+			runJob(t, r, "github", release, c.code, "The last test of this commit")
+		}
+	}
+}
+
+func TestALabelAcceptsDependabotsUpdateIfTheWorkflowNamesNoSecret(t *testing.T) {
+	for _, release := range []ci.Pipeline{inMode(ci.Kind), inMode(ci.Runner)} {
+		if text := string(textOf(t, "github", release)); strings.Contains(text, "secrets.") {
+			t.Errorf("the workflow names a secret:\n%s", text)
+		}
+		r := newPullRequest(t, 1)
+		r.Dependabot, r.ByLabel = true, true
+		r.Labels = []string{release.Label("accept", "abc")}
+		runJob(t, r, "github", release, 0, "plimsoll check", "were accepted")
 	}
 }
 

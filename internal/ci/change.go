@@ -21,15 +21,18 @@ type Change struct {
 	Labels       []string
 	// ByLabel is true if only a change of the labels has started the job.
 	ByLabel bool
-	// LabelBringsSecrets is true if a person has changed the labels of Dependabot's pull request. GitHub then sends the
-	// secrets to the runner, where the pull request's code could find them, although no step gets them.
-	LabelBringsSecrets bool
 }
 
-// queuedRef is GITHUB_REF in a merge queue.
-var queuedRef = regexp.MustCompile(`/pr-(\d+)-[^/]*$`)
+// pullRef is GITHUB_REF for a pull request, or in a merge queue.
+var pullRef = regexp.MustCompile(`(?:^refs/pull/|/pr-)(\d+)(?:/merge|-[^/]*)$`)
 
 type label struct{ Name string }
+
+// labelled is a pull request of GitHub, as an event and the API describe it.
+type labelled struct {
+	Head   side
+	Labels []label
+}
 
 // ReadChange reads the variables of this job, and on GitHub its event.
 func ReadChange(ctx context.Context) (Change, error) {
@@ -44,12 +47,8 @@ func ReadChange(ctx context.Context) (Change, error) {
 	}
 	var event struct {
 		Action string
-		Pull   struct {
-			Head   side
-			Labels []label
-			User   struct{ Login string }
-		} `json:"pull_request"`
-		Queue struct {
+		Pull   labelled `json:"pull_request"`
+		Queue  struct {
 			Base string `json:"base_sha"`
 		} `json:"merge_group"`
 	}
@@ -61,19 +60,19 @@ func ReadChange(ctx context.Context) (Change, error) {
 	if base == "" && event.Pull.Head.SHA != "" {
 		base = "HEAD^1" // a pull request is checked out merged
 	}
-	if number := queuedRef.FindStringSubmatch(env("GITHUB_REF")); number != nil { // this event has no labels
+	// The event of a queue has no labels, and that of a repeated job has those of the first attempt.
+	isFirst := env("GITHUB_RUN_ATTEMPT") == "1"
+	if number := pullRef.FindStringSubmatch(env("GITHUB_REF")); number != nil && (event.Queue.Base != "" || !isFirst) {
+		var now labelled
 		url := env("GITHUB_API_URL") + "/repos/" + env("GITHUB_REPOSITORY") + "/pulls/" + number[1]
-		_, _ = gitHub(env("GITHUB_TOKEN")).call(ctx, http.MethodGet, url, nil, &event.Pull) // or nothing is accepted
+		_, _ = gitHub(env("GITHUB_TOKEN")).call(ctx, http.MethodGet, url, nil, &now) // or nothing is accepted
+		event.Pull = labelled{Head: cmp.Or(event.Pull.Head, now.Head), Labels: now.Labels}
 	}
-	const dependabot = "dependabot[bot]"
-	isLabelled := strings.HasSuffix(event.Action, "labeled")
 	return Change{
 		Base:    base,
 		Commit:  env("GITHUB_SHA"),
 		Head:    cmp.Or(event.Pull.Head.SHA, env("GITHUB_SHA")),
 		Labels:  lists.Map(event.Pull.Labels, func(l label) string { return l.Name }),
-		ByLabel: isLabelled && env("GITHUB_RUN_ATTEMPT") == "1",
-
-		LabelBringsSecrets: isLabelled && event.Pull.User.Login == dependabot && env("GITHUB_ACTOR") != dependabot,
+		ByLabel: strings.HasSuffix(event.Action, "labeled") && isFirst,
 	}, nil
 }

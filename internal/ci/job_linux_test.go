@@ -218,6 +218,24 @@ func TestAQueueTakesTheLabelsOfItsPullRequest(t *testing.T) {
 	runJob(t, r, "github", webRelease, 0, "before: old", "were accepted")
 }
 
+// A label starts no test of Dependabot's update if the workflow names a secret, so a person repeats Dependabot's run.
+func TestARepeatedJobTakesTheLabelsOfToday(t *testing.T) {
+	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/repos/shop/web/pulls/7" && r.Header.Get("Authorization") != "Bearer " {
+			fmt.Fprint(w, `{"head": {"sha": "def"}, "labels": [{"name": "accept-web-kind-abc"}]}`)
+		}
+	}))
+	defer api.Close()
+	r := newPullRequest(t, 1)
+	r.Dependabot = true
+	r.Env = append(r.Env, "GITHUB_API_URL="+api.URL, "GITHUB_REPOSITORY=shop/web", "GITHUB_REF=refs/pull/7/merge")
+	runJob(t, r, "github", withSubmodules(ci.Kind), 1, "To accept")
+	r.Attempt = "2"
+	runJob(t, r, "github", withSubmodules(ci.Kind), 0, "were accepted")
+	r.Commit = "older"
+	runJob(t, r, "github", withSubmodules(ci.Kind), 1, "To accept")
+}
+
 func TestTheJobPassesOnItsSecrets(t *testing.T) {
 	onEachJob(t, func(t *testing.T, host string, release ci.Pipeline) {
 		release.Secrets = []string{"API_TOKEN"}

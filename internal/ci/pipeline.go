@@ -61,6 +61,8 @@ type Pipeline struct {
 	Arguments string
 	// Build is the shell command that builds the service, and Image is the name of its image. Both may be empty.
 	Build, Image string
+	// HasSubmodules is true if the repository has submodules, which may need a token.
+	HasSubmodules bool
 }
 
 // actions has the commit of the latest release of each of GitHub's actions.
@@ -119,7 +121,7 @@ func (p Pipeline) Script(name string, indent int) (string, error) {
 
 // job returns the command that runs the test.
 func (t Test) job() string {
-	flags := shell.Options{}.With("file", t.File).With("input", t.Inputs...).With("container", t.Container)
+	flags := shell.Flag("file", t.File).With("input", t.Inputs...).With("container", t.Container)
 	flags = flags.With("namespace", t.Namespace).With("secret", t.Secrets...)
 	return "exec .plimsoll/plimsoll job " + t.Mode + flags.String()
 }
@@ -158,13 +160,29 @@ func (p Pipeline) IsCommitted() bool {
 // NeedsDocker reports whether the job starts kind, or pushes an image to a registry.
 func (p Pipeline) NeedsDocker() bool { return p.Mode == Kind || (p.Build != "" && p.Image != "") }
 
+// NamesSecrets reports whether a workflow of GitHub refers to any secret. GitHub sends such secrets to the runner,
+// where every action and the code of a pull request could find them, even if no step gets them.
+func (p Pipeline) NamesSecrets() bool { return p.NeedsSecrets() || p.HasSubmodules }
+
+// TestJob returns the name of the job that tests on GitHub. A job with secrets is skipped for some pull requests, and
+// GitHub takes that for a success. So another job then gets the name of the required check.
+func (p Pipeline) TestJob() string {
+	if p.NamesSecrets() {
+		return "limits_test" + p.Suffix()
+	}
+	return "limits" + p.Suffix()
+}
+
 // OtherSecrets returns the secrets that the job may use besides the kubeconfig.
 func (p Pipeline) OtherSecrets() []string {
 	names := slices.Clone(p.Secrets)
 	if p.InCluster() && p.NeedsDocker() {
 		names = append(names, "REGISTRY_USER", "REGISTRY_PASSWORD")
 	}
-	return append(names, "SUBMODULE_TOKEN")
+	if p.NamesSecrets() {
+		names = append(names, "SUBMODULE_TOKEN")
+	}
+	return names
 }
 
 // NextSteps returns the numbered list of what the user has to do before the job can pass and block a merge.

@@ -14,16 +14,16 @@ import (
 	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
-// everyPipeline returns a pipeline for each mode and each source of Plimsoll, with and without a secret.
+// everyPipeline returns a pipeline for each mode and each source of Plimsoll, with and without secrets.
 func everyPipeline(t *testing.T, host string) map[*Pipeline]string {
 	all := map[*Pipeline]string{}
 	for _, mode := range []string{Cluster, Kind, Runner, Weekly} {
 		for _, from := range []string{"", "https://git.test/plimsoll", "https://a.test/p.tar.gz", "tools/p.tar.gz"} {
-			for _, secrets := range [][]string{nil, {"API_TOKEN"}} {
+			for i, secrets := range [][]string{nil, nil, {"API_TOKEN"}} {
 				p := &Pipeline{
 					Test: Test{Mode: mode, File: "web.plimsoll.yaml", Container: "app", Secrets: secrets},
 					Host: host, From: from, Version: "v0.1.0",
-					Arguments: " k8s", Build: "make push", Image: "a.test/web",
+					Arguments: " k8s", Build: "make push", Image: "a.test/web", HasSubmodules: i == 1,
 				}
 				text, err := p.Text()
 				if err != nil || strings.ContainsAny(text+p.NextSteps(), "\x00") {
@@ -50,7 +50,7 @@ func TestAPipelineIsShortAndHasOnlyItsOwnParts(t *testing.T) {
 		lines   int
 		foreign string
 	}{
-		"github": {100, `\bCI_[A-Z]|GITLAB|actions/[\w/-]+@(\s|v)|github\.actor|awk`},
+		"github": {100, `\bCI_[A-Z]|GITLAB|actions/[\w/-]+@(\s|v)|awk`},
 		"gitlab": {60, `GITHUB|\$\{\{|exit_codes|awk`},
 	} {
 		for p, text := range everyPipeline(t, host) {

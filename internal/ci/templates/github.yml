@@ -1,11 +1,15 @@
 # Load-tests each pull request beside its target branch, <% if .InCluster %>in your cluster<% else %>on the runner<% end %>. It deploys nothing.
 # Written by "plimsoll init --ci github", which can write it again. See Plimsoll's docs/ci.md.
 #
+<%- if .NamesSecrets %>
 # Who gets the secrets that this file names? No label changes that, and neither does who starts the job.
 # - A colleague, whose pull request comes from a branch of this repository, gets all of them.
-# - A fork gets none. Dependabot gets none. Their code is not run, so the job is red if it needs a test.<% only .NeedsSecrets %>
-# - A fork gets none. Dependabot gets none. Their code runs, so use only GitHub's own runners.<% only (not .NeedsSecrets) %>
+# - A fork gets none. Dependabot gets none. <% if .NeedsSecrets %>Their code is not run, so the job is red if it needs a test.<% else %>Their code runs, so use only GitHub's own runners.<% end %>
 # - A merge queue gets all of them<% if .NeedsSecrets %> if you set the variable PLIMSOLL_TEST_QUEUE to true. Otherwise it is not tested<% end %>.
+<%- else %>
+# This file names no secret, so nobody gets one. Add none by hand: a person's label would give it to Dependabot's update.
+# The code of a fork and of Dependabot runs too, so use only GitHub's own runners.
+<%- end %>
 name: limits<% .Suffix %>
 on:
   pull_request:
@@ -13,26 +17,28 @@ on:
   merge_group:
   push:<% only (or .IsCached .OnRunner) %>
     branches: [main, master]<% only (or .IsCached .OnRunner) %>
-permissions:
-  contents: read
-  pull-requests: read
+permissions: {contents: read, pull-requests: read}
 concurrency:
   group: limits<% .Suffix %>-${{ github.ref }}
   cancel-in-progress: ${{ !endsWith(github.event.action, 'labeled') }} # a label waits for the running test
 jobs:
-  limits<% .Suffix %>: # make this a required check
-<%- if .NeedsSecrets %>
-    if: github.event_name == 'pull_request' || (github.event_name == 'merge_group' && vars.PLIMSOLL_TEST_QUEUE == 'true')
+  <% .TestJob %>:<% if not .NamesSecrets %> # make this a required check<% end %>
+<%- if .NamesSecrets %>
+    if: >- # no runner starts if a person labels Dependabot's update, because GitHub would send the secrets to it
+      (github.event.pull_request.user.login != 'dependabot[bot]' || github.actor == 'dependabot[bot]')<% if or .NeedsSecrets (not .OnRunner) %> &&<% end %>
+      (github.event_name == 'pull_request' || (github.event_name == 'merge_group' && vars.PLIMSOLL_TEST_QUEUE == 'true'))<% only .NeedsSecrets %>
+      github.event_name != 'push'<% only (not (or .NeedsSecrets .OnRunner)) %>
 <%- else if not .OnRunner %>
     if: github.event_name != 'push'
 <%- end %>
     runs-on: ubuntu-24.04
     timeout-minutes: 60
+<%- if .NamesSecrets %>
     env:
       TRUSTED: >- # false for a fork and for Dependabot
-        ${{ github.event_name != 'pull_request' ||
-        (github.event.pull_request.head.repo.full_name == github.repository &&
-        github.event.pull_request.user.login != 'dependabot[bot]') }}
+        ${{ github.event_name != 'pull_request' || (github.event.pull_request.user.login != 'dependabot[bot]' &&
+        github.event.pull_request.head.repo.full_name == github.repository) }}
+<%- end %>
     steps:
       - uses: <% uses "checkout" %>
         with:
@@ -62,7 +68,7 @@ jobs:
           BUILD: <% quote .Build %><% only .Build %>
           IMAGE: <% printf "%q" .Image %> # each build gets a tag<% only .Image %>
           CHECK: <% print ".plimsoll/plimsoll check" .Arguments | quote %>
-          GITHUB_TOKEN: ${{ github.event_name == 'merge_group' && github.token || '' }} # reads the labels
+          GITHUB_TOKEN: ${{ github.token }} # may only read
           KUBECONFIG_TEXT: ${{ env.TRUSTED == 'true' && secrets.KUBECONFIG || '' }}<% only .InCluster %>
 <%- range .OtherSecrets %>
           <% . %>: ${{ env.TRUSTED == 'true' && secrets.<% . %> || '' }}
@@ -74,9 +80,23 @@ jobs:
       - uses: <% uses "upload-artifact" %>
         if: always()
         with: {name: plimsoll-report<% .Suffix %>, path: plimsoll-report, overwrite: true}
+<%- if .NamesSecrets %>
+  limits<% .Suffix %>: # make this a required check. It uses no action, because Dependabot may have changed that too
+    needs: <% .TestJob %>
+    if: always() && (github.event_name == 'pull_request' || needs.<% .TestJob %>.result != 'skipped')
+    permissions: {checks: read}
+    runs-on: ubuntu-24.04
+    steps:
+      - env: {RESULT: "${{ needs.<% .TestJob %>.result }}", COMMIT: "${{ github.event.pull_request.head.sha }}", GH_TOKEN: "${{ github.token }}"}
+        run: |
+          [ "$RESULT" != skipped ] || RESULT=$(gh api "repos/$GITHUB_REPOSITORY/commits/$COMMIT/check-runs?check_name=<% .TestJob %>&filter=all" \
+            --jq '.check_runs | map(select(.conclusion != "skipped")) | max_by(.id).conclusion')
+          echo "The last test of this commit: ${RESULT:-none}. Only Dependabot's own run tests its update, so run that again after a label."
+          [ "$RESULT" = success ]
+<%- end %>
   comment<% .Suffix %>: # may write, so it uses no code and no cache of the pull request. It has no secret
-    needs: limits<% .Suffix %>
-    if: ${{ !cancelled() && github.event.pull_request.head.repo.full_name == github.repository }}
+    needs: <% .TestJob %>
+    if: ${{ !cancelled() && needs.<% .TestJob %>.result != 'skipped' && github.event.pull_request.head.repo.full_name == github.repository }}
     permissions: {contents: read, pull-requests: write}
     runs-on: ubuntu-24.04
     timeout-minutes: 20
@@ -95,7 +115,7 @@ jobs:
         env: {GITHUB_TOKEN: "${{ github.token }}"}
 <%- if .OnRunner %>
   baseline<% .Suffix %>: # may write, and never runs for a pull request
-    needs: limits<% .Suffix %>
+    needs: <% .TestJob %>
     if: github.event_name == 'push'
     permissions: {contents: write}
     runs-on: ubuntu-24.04

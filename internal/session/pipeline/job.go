@@ -107,10 +107,6 @@ func (j *Job) refusal() error {
 		return errors.New("a fork and Dependabot get none of the secrets that this test needs. " +
 			"Review the change, and open a pull request of your own with it, from a branch of this repository")
 	}
-	if j.LabelBringsSecrets {
-		return errors.New("a label starts no test of Dependabot's update, because this runner may have secrets. " +
-			"Run the job of Dependabot's last push again")
-	}
 	for _, name := range j.Secrets {
 		if os.Getenv(name) == "" {
 			return fmt.Errorf("the job needs the secret %s", name)

@@ -74,7 +74,8 @@ func (j *Job) images(builds bool) (image, before string) {
 // the test's secrets.
 func (j *Job) buildIn(ctx context.Context, folder, command, image string) error {
 	if exists(filepath.Join(folder, ".gitmodules")) && j.fetchSubmodules(ctx, folder) != nil {
-		j.Say("The submodules can't be fetched. For private ones, add the secret SUBMODULE_TOKEN, which may read them.")
+		j.Say("The submodules can't be fetched. For private ones, add the secret SUBMODULE_TOKEN, " +
+			"which may read them. If the pipeline does not name that secret, write it again with init --ci.")
 	}
 	if command == "" {
 		return nil

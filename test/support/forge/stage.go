@@ -31,7 +31,7 @@ const Skipped = "the job is skipped"
 
 // workflow is the file of "init --ci github", as far as its scripts need it.
 type workflow struct {
-	// Name is also that of the job that tests.
+	// Name is also that of the required check.
 	Name string
 	Env  map[string]string
 	Jobs map[string]struct {
@@ -71,16 +71,19 @@ type Runner struct {
 	Before string
 	// Event is "push" or "merge_group". It is empty for a pull request.
 	Event string
-	// Dependabot has opened the pull request, or it comes from a Fork. The runner has the secrets all the same, as it
-	// has after a person has labelled an update of Dependabot.
+	// Dependabot has opened the pull request, or it comes from a Fork. The runner has the secrets all the same.
 	Dependabot, Fork bool
-	// Labels are on the pull request. ByLabel is true if a change of them has started the job, as on GitHub.
+	// Labels are on the pull request. ByLabel is true if a person's change of them has started the job, as on GitHub.
 	Labels  []string
 	ByLabel bool
 	// Cache is the folder in which the host keeps the caches of the jobs. If it is empty, each job has a new one.
 	Cache string
 	// Job replaces "limits" in the name of a job of GitHub, or follows the name of the job of GitLab. It may be empty.
 	Job string
+	// Tested is the result of the job that tests, for the jobs of GitHub that follow it. It may be empty.
+	Tested string
+	// Attempt is "2" if a person has repeated the job on GitHub. It may be empty.
+	Attempt string
 	// Env are further variables of the runner.
 	Env []string
 }
@@ -171,8 +174,17 @@ func (r Runner) gitLabScript(t *testing.T, pipeline []byte) string {
 
 // gitHubScript returns the script of a job of GitHub, which runs each step in a shell of its own.
 func (r Runner) gitHubScript(t *testing.T, w workflow) string {
-	job := w.Jobs[strings.Replace(w.Name, "limits", cmp.Or(r.Job, "limits"), 1)]
+	suffix := strings.TrimPrefix(w.Name, "limits")
+	test := "limits_test" + suffix
+	if _, isApart := w.Jobs[test]; !isApart {
+		test = w.Name
+	}
+	job := w.Jobs[test]
+	if r.Job != "" {
+		job = w.Jobs[r.Job+suffix]
+	}
 	known := r.facts(t)
+	known["needs."+test+".result"] = cmp.Or(r.Tested, "success")
 	if !known.holds(t, job.If) {
 		return "echo " + Skipped
 	}
@@ -185,7 +197,7 @@ func (r Runner) gitHubScript(t *testing.T, w workflow) string {
 		return exports(values)
 	}
 	script := exports(map[string]string{
-		"GITHUB_SHA": r.Commit, "GITHUB_RUN_ATTEMPT": "1", "GITHUB_EVENT_PATH": r.writeEvent(t),
+		"GITHUB_SHA": r.Commit, "GITHUB_RUN_ATTEMPT": cmp.Or(r.Attempt, "1"), "GITHUB_EVENT_PATH": r.writeEvent(t),
 		"RUNNER_TEMP": t.TempDir(), "GITHUB_STEP_SUMMARY": t.TempDir() + "/summary",
 	}) + "status=0\n" + expanded(w.Env) + expanded(job.Env)
 	var last string
@@ -232,6 +244,11 @@ func (r Runner) facts(t *testing.T) facts {
 		known[head] = map[bool]string{false: repository, true: "stranger/web"}[r.Fork]
 		known[author] = map[bool]string{false: "colleague", true: "dependabot[bot]"}[r.Dependabot]
 	}
+	known["github.event.pull_request.head.sha"] = r.Commit
+	known["github.actor"] = known[author]
+	if r.ByLabel {
+		known["github.actor"] = "maintainer"
+	}
 	if _, err := os.Stat(filepath.Join(r.Checkout, "plimsoll-report", "skipped")); err == nil {
 		known["hashFiles('plimsoll-report/skipped')"] = "a hash"
 	}
@@ -255,8 +272,7 @@ func (r Runner) writeEvent(t *testing.T) string {
 	}
 	if r.Event == "" && r.Before != "" {
 		labels := lists.Map(r.Labels, func(name string) object { return object{"name": name} })
-		event["pull_request"] = object{"head": object{"sha": r.Commit}, "labels": labels,
-			"user": object{"login": r.facts(t)["github.event.pull_request.user.login"]}}
+		event["pull_request"] = object{"head": object{"sha": r.Commit}, "labels": labels}
 	}
 	path := filepath.Join(t.TempDir(), "event.json")
 	text, err := json.Marshal(event)
