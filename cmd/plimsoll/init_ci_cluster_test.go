@@ -188,6 +188,44 @@ func TestInitWritesNoPipelineThatCannotGetPlimsoll(t *testing.T) {
 	}
 }
 
+func TestAnImageOnLocalhostNeedsAReasonToWork(t *testing.T) {
+	inServiceFolder(t)
+	saveFile(t, "pulls.yaml", strings.Replace(undeployedManifest, "api:1", "localhost:32000/api:1", 1))
+	saveFile(t, "loaded.yaml", strings.Replace(undeployedManifest, "api:1", "localhost/api:1", 1))
+	t.Setenv("KUBECONFIG", saveFile(t, "kubeconfig", `{apiVersion: v1, kind: Config, current-context: here,
+  contexts: [{name: here, context: {cluster: here}}, {name: far, context: {cluster: far}}],
+  clusters: [{name: here, cluster: {server: "https://127.0.0.1:1"}}, {name: far, cluster: {server: "https://a.test"}}]}`))
+	for args, remedy := range map[string]string{
+		"api.yaml --image localhost/plimsoll:1":                            "image --push",
+		"api.yaml --image 127.0.0.1:5000/plimsoll:1 --context far":         "image --push",
+		"api.yaml --set-image app=localhost:5000/api":                      "--set-image app=REGISTRY/NAME",
+		"pulls.yaml --set-image app=localhost:5000/api":                    "--set-image app=REGISTRY/NAME",
+		"loaded.yaml --set-image app=localhost/api":                        "--set-image app=REGISTRY/NAME",
+		"pulls.yaml --set-image app=localhost:32000/api --context far":     "",
+		"api.yaml --image localhost/plimsoll:1 --context here":             "",
+		"api.yaml --set-image app=localhost/api --kubeconfig kubeconfig":   "",
+		"api.yaml --set-image app=localhost/api --kind -- make":            "",
+		"api.yaml --set-image app=localhost.example.com/api --context far": "",
+	} {
+		got := initCI(t, strings.Fields("github "+args)...)
+		isRefused := got.Code == 2 && got.Out == "" && strings.Contains(got.Err, "another cluster can't pull")
+		if !strings.Contains(got.Err, remedy) || (remedy == "" && got.Code != 0) || (remedy != "" && !isRefused) {
+			t.Errorf("%s: got the exit code %d and %s", args, got.Code, got.Err)
+		}
+	}
+}
+
+func TestOnlyARepositoryWithSubmodulesGetsTheirTokenInKind(t *testing.T) {
+	inServiceFolder(t)
+	for _, hasSubmodules := range []bool{false, true} {
+		got := initCI(t, "github", "api.yaml", "--kind")
+		if got.Code != 0 || strings.Contains(got.Out, "secrets.SUBMODULE_TOKEN") != hasSubmodules {
+			t.Errorf("with submodules: %v, got %+v", hasSubmodules, got)
+		}
+		saveFile(t, ".gitmodules", "")
+	}
+}
+
 func TestInitWritesItsOwnPipelineAgainAndLosesNoEdit(t *testing.T) {
 	inServiceFolder(t)
 	saveFile(t, "theirs.yml", "name: deploy\n")

@@ -48,7 +48,7 @@ var loaded sync.Map
 // The proof is the cluster's certificate authority. Any context can be called kind-NAME, and the role edit may not read
 // the provider IDs of the nodes.
 func FindKind(ctx context.Context, contextName string, config *rest.Config, version string) (*Kind, error) {
-	if !strings.HasPrefix(contextName, "kind-") && !isOnThisMachine(config.Host) {
+	if !strings.HasPrefix(contextName, "kind-") && !IsOnThisMachine(config.Host) {
 		return nil, nil // so runs in other clusters never wait for a container engine
 	}
 	config = rest.CopyConfig(config)
@@ -75,8 +75,8 @@ func FindKind(ctx context.Context, contextName string, config *rest.Config, vers
 	return nil, errors.Join(unknown, errors.Join(failures...))
 }
 
-// isOnThisMachine reports whether the URL of an API server has an address that kind gives its clusters.
-func isOnThisMachine(server string) bool {
+// IsOnThisMachine reports whether the URL of an API server has an address that kind gives its clusters.
+func IsOnThisMachine(server string) bool {
 	u, err := url.Parse(server)
 	if err != nil || u.Scheme != "https" {
 		return false

@@ -145,8 +145,6 @@ func (p *planner) sayNotes(say func(string)) {
 	own := image.Choose(p.Cluster.Image, p.Version)
 	note(!p.Kind && own.Missing != nil, "The test needs Plimsoll's own image. "+
 		`Unless the cluster is kind, run "plimsoll image --push REGISTRY/NAME", and then this command again.`)
-	note(!p.Kind && (isLocalImage(job.Image) || isLocalImage(own.Name)),
-		"warning: an image is on localhost, so the job works only if the cluster's nodes have it there too.")
 	note(job.Image == "", "The job tests the image that the manifests name, and none of a pull request's code. "+
 		"To build each pull request, add --set-image CONTAINER=NAME, and after -- the command that builds $IMAGE.")
 	note(job.Image != "" && job.Build == "" && !p.Kind, "The job builds nothing, so another job has to push "+

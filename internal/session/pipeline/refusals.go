@@ -52,18 +52,37 @@ func (p *planner) refuseImage() error {
 var lacksImage = regexp.MustCompile(`\b(docker|podman|nerdctl|buildah) +(image +|buildx +)?(build|push)\b|` +
 	`(IMAGE|IMG|TAG)=( |$)| ''( |$)`)
 
-// isLocalImage reports whether the name of an image means another registry on each machine.
-var isLocalImage = regexp.MustCompile(`^(localhost|127\.0\.0\.1)[:/]`).MatchString
+// localRegistry returns the beginning of an image's name if that means another registry on each machine, or else "".
+var localRegistry = regexp.MustCompile(`^(localhost|127(\.\d+){3}|\[::1\])(:\d+)?/`).FindString
 
-// refuseLocalImage returns an error if the job would inherit an image of Plimsoll that is in no registry. A name with a
-// port is let through, because some nodes have a registry on their own localhost.
+// refuseLocalImage returns an error if the job's cluster can't pull an image, because that image is on localhost.
 func (p *planner) refuseLocalImage() error {
-	own := image.Choose("", p.Version).Name
-	if !p.Kind && p.Cluster.Image == "" && strings.HasPrefix(own, "localhost/") {
-		return fmt.Errorf(`another cluster can't pull Plimsoll's image %s; run "plimsoll image --push REGISTRY/NAME" `+
-			"first, or name an image that the job's cluster has with --image", own)
+	isOutOfReach := func(name string) bool {
+		return !p.Kind && localRegistry(name) != "" && !p.reachesRegistry(localRegistry(name))
+	}
+	const otherwise = "; if the job tests in a cluster on this machine, name that cluster with --context"
+	if own := image.Choose(p.Cluster.Image, p.Version).Name; isOutOfReach(own) {
+		return fmt.Errorf(`another cluster can't pull Plimsoll's image %s; run "plimsoll image --push REGISTRY/NAME", `+
+			"and pass that image with --image"+otherwise, own)
+	}
+	if isOutOfReach(p.job.Image) {
+		return fmt.Errorf("another cluster can't pull %s; write --set-image %s=REGISTRY/NAME, or add --kind, which "+
+			"needs no registry"+otherwise, p.job.Image, p.job.Container)
 	}
 	return nil
+}
+
+// reachesRegistry reports whether the job's cluster probably has the images of a registry on localhost. It does if the
+// manifests pull from that port of their nodes, or if the user has named a cluster on this machine. The current context
+// does not count, because the job gets another kubeconfig.
+func (p *planner) reachesRegistry(registry string) bool {
+	isFromThere := func(c core.Container) bool { return localRegistry(c.Image) == registry }
+	if strings.Contains(registry, ":") && slices.ContainsFunc(p.pods()[0].Containers, isFromThere) {
+		return true
+	}
+	kubectl := p.Cluster.Kubectl
+	config, err := kubectl.ToRESTConfig()
+	return *kubectl.Context+*kubectl.KubeConfig != "" && err == nil && image.IsOnThisMachine(config.Host)
 }
 
 // refuseUnbuiltCode returns an error if the service's folders hold the source of an image that the job would not test.

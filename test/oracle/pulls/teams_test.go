@@ -125,7 +125,8 @@ func TestATeamWithAChartNeedsTwoCommands(t *testing.T) {
 			`--set database.password="$SET_DATABASE_PASSWORD" --with db,job/migrate --set-image app=` + image +
 			` --header-from 'Authorization=Token env:SET_TOKEN' --path /me --rate 20/s --yes --image ` + m.ownImage +
 			" --allow unfenced")
-		m.typeIn("init --ci " + host + " chart --install-from " + forge.Source + " -o limits.yml -- sh build.sh")
+		m.typeIn("init --ci " + host + ` chart --kubeconfig "$KUBECONFIG" --install-from ` + forge.Source +
+			" -o limits.yml -- sh build.sh")
 
 		m.merge()
 		for _, secret := range m.runner.Secrets {
@@ -161,7 +162,8 @@ func TestATeamWithThreeServicesSkipsAndAccepts(t *testing.T) {
 			m.write("services/"+name+"/k8s/kustomization.yaml", overlay(name))
 			m.write(name+"-stock.plimsoll.yaml", fmt.Sprintf(shortTraffic, name+"-stock"))
 			m.typeIn(fmt.Sprintf("init --ci %s services/%s/k8s --paths services/%[2]s --set-image app=localhost/%[2]s "+
-				"--allow unfenced --image %s --install-from %s -o .%[1]s/%[2]s.yml -- sh build.sh",
+				`--kubeconfig "$KUBECONFIG" --allow unfenced --image %s --install-from %s `+
+				"-o .%[1]s/%[2]s.yml -- sh build.sh",
 				host, name, m.ownImage, forge.Source))
 		}
 		cups := "." + host + "/cups.yml"
