@@ -43,6 +43,8 @@ func (c Config) savedFlags(path string, withLoad bool) (words []string) {
 	names := slices.Concat(testFlags, clusterFlags)
 	if withLoad {
 		names = append(names, loadFlags...)
+	} else if factor, _ := c.splitRate(); factor > 0 { // the traffic of a file is never multiplied
+		names = append(names, "rate")
 	}
 	typed := slices.DeleteFunc(slices.Clone(c.Typed.Flags), func(o shell.Option) bool {
 		return !slices.Contains(names, o.Name) || (o.Name == "max-time" && c.Typed.Command != "check")
@@ -82,6 +84,9 @@ func ReadSavedFlags(path string, words []string, inKind bool) (flags shell.Optio
 				path, strings.Join(names, ", "))
 		case inKind && slices.Contains(clusterFlags, name):
 			continue
+		case inKind && name == "rate" && (Config{Rate: value}).asksForPeak():
+			return nil, fmt.Errorf("%s: ci.flags: a job in kind can't read production's peak for %s; "+
+				"write that peak there, as in --rate=200/s or --rate=5x200/s", path, word)
 		case name == "clone-volumes":
 			return nil, fmt.Errorf("%s: ci.flags: check can't clone volumes, so delete %s", path, word)
 		case NamesFile(o) && !filepath.IsAbs(value):
@@ -138,7 +143,7 @@ func (r *Reader) updateArguments(s *Subject) {
 	rate, slos, _ := r.parseLoadFlags() // Read has reported a mistake
 	flagged := Subject{File: s.File}
 	changesLoad := r.overrideTraffic(&flagged, rate, slos) == nil && len(flagged.Text) > 0
-	r.addArguments(s.Path, &now.Workload, &now.CI, changesLoad)
+	r.addArguments(s.Path, &now.Workload, &now.CI, changesLoad || r.Rate == ProductionRate)
 	isSame := slices.Equal(was.Workload.With, now.Workload.With) &&
 		slices.Equal(was.Workload.HeaderFrom, now.Workload.HeaderFrom) && slices.Equal(was.CI.Flags, now.CI.Flags)
 	if isSame || input.IsPipe(s.Path) || exec.Command("git", "ls-files", "--error-unmatch", "--", s.Path).Run() == nil {

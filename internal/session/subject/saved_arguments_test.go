@@ -91,7 +91,9 @@ func TestASecondTryAddsItsFlagsUntilGitTracksTheFile(t *testing.T) {
 
 // A rate that the file has already is not saved, so that --resume finds the run that has made the file.
 func TestARateIsSavedIfItChangesTheFile(t *testing.T) {
-	for rate, isSaved := range map[string]bool{"300/s": true, "50/s": false} {
+	for rate, isSaved := range map[string]bool{
+		"300/s": true, "50/s": false, "production": true, "5x": true, "5x50/s": true,
+	} {
 		r := testWithFlags(t)
 		r.Object = "deploy/api"
 		r.File = "api.plimsoll.yaml"
@@ -103,6 +105,25 @@ func TestARateIsSavedIfItChangesTheFile(t *testing.T) {
 		s, err := r.readFile(r.File)
 		if err != nil || slices.Contains(s.File.CI.Flags, "--rate="+rate) != isSaved {
 			t.Errorf("--rate %s: %v, and the flags are %q", rate, err, s.File.CI.Flags)
+		}
+	}
+}
+
+// A new file has production's peak, and a job in kind has no production to ask.
+func TestTheMultipleOfAPeakReachesTheJob(t *testing.T) {
+	for rate, want := range map[string]struct{ isSaved, fitsKind bool }{
+		"5x": {true, false}, "5x50/s": {true, true}, "production": {false, false}, "50/s": {false, true},
+	} {
+		c := Config{Rate: rate, Typed: CommandLine{Flags: typed("rate=" + rate)}}
+		word := "--rate=" + rate
+		if saved := c.savedFlags("api.plimsoll.yaml", false); slices.Contains(saved, word) != want.isSaved {
+			t.Errorf("%s: a new file has the flags %q", word, saved)
+		}
+		if flags, err := ReadSavedFlags("a.yaml", []string{word}, false); flags.String() != " --rate "+rate {
+			t.Errorf("%s: the job gets %s, %v", word, flags, err)
+		}
+		if _, err := ReadSavedFlags("a.yaml", []string{word}, true); (err == nil) != want.fitsKind {
+			t.Errorf("%s: in kind, got %v", word, err)
 		}
 	}
 }
