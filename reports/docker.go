@@ -102,7 +102,7 @@ func useFromEngine(r Run) []document.Step {
 		return steps
 	}
 	report := cmp.Or(r.Saved.Folder, path.Join(cmp.Or(r.Saved.Directory, "plimsoll-report"), "report.json"))
-	tune := "plimsoll tune " + shell.Word("deploy/"+r.File.Workload.Name) + shell.Flag("--from", report)
+	tune := "plimsoll tune " + shell.Word("deploy/"+r.File.Workload.Name) + shell.Flag("from", report).String()
 	tune += choices.Of(r.Goal.Tuning).String() // the search in the cluster has another scenario file
 	return append(steps, command(tune, "confirms them in a cluster; add --path and --rate")...)
 }

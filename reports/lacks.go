@@ -53,13 +53,12 @@ func afterLack(r Run) []document.Step {
 }
 
 func (s Saved) afterLack(lack trial.Lack) []document.Step {
-	line := strings.TrimSuffix(s.Resume, " --resume")
 	if name, value := loginHeader(lack); name != "" {
-		flag := " --header-from " + name + "=env:" + strings.ToUpper(name)
-		return withFlags(line, flag, "logs in, if you set that variable to a test user's "+value)
+		flag := shell.Flag("header-from", name+"=env:"+strings.ToUpper(name)).String()
+		return withFlags(s.Typed, flag, "logs in, if you set that variable to a test user's "+value)
 	}
 	if lack == trial.LacksData {
-		return withFlags(line, cloneFlag, clonesVolumes)
+		return withFlags(s.Typed, cloneFlag, clonesVolumes)
 	}
 	return nil
 }
@@ -69,21 +68,21 @@ func (s Saved) NextText(lack trial.Lack) string { return document.NextText(s.aft
 
 // afterLacks is afterLack for a fleet. No PVC is cloned in bulk.
 func afterLacks(f Fleet) (steps []document.Step) {
-	var flags string
+	var flags shell.Options
 	var values []string
 	for _, r := range f.Rows {
 		if header, value := loginHeader(r.Lacks); header != "" {
 			name := strings.TrimPrefix(r.Namespace+"/"+r.Name, "/")
-			flags += shell.Flag("--header-from", name+"/"+header+"=env:"+scenarios.VariableFor(name+"-"+header))
+			flags = flags.With("header-from", name+"/"+header+"=env:"+scenarios.VariableFor(name+"-"+header))
 			values = lists.AppendNew(values, value)
 		}
 		if r.Lacks == trial.LacksData {
 			steps = append(steps, advice("tune "+r.Workload()+" alone, with"+cloneFlag+": that "+clonesVolumes)...)
 		}
 	}
-	if flags == "" {
+	if len(flags) == 0 {
 		return steps
 	}
 	does := "logs in, if you set each variable to a test user's " + strings.Join(values, ", or ")
-	return append(withFlags(f.Resume, flags, does), steps...)
+	return append(withFlags(f.Resume, flags.String(), does), steps...)
 }

@@ -112,15 +112,15 @@ type Saved struct {
 	Folder, Directory string
 	// Cluster has the flags that reach its cluster, each after a space; empty: the namespace and the context that the run has.
 	Cluster string
-	// Resume is the command that finishes a search. It may be empty.
-	Resume string
+	// Typed is the command of the run, and Resume is the one that finishes its search. Both may be empty.
+	Typed, Resume string
 }
 
 func (s Saved) line(command string) string {
 	if s.Folder != "" {
 		return "plimsoll " + command + " " + shell.Word(s.Folder)
 	}
-	return "plimsoll " + command + shell.Flag("--report-dir", s.Directory)
+	return "plimsoll " + command + shell.Flag("report-dir", s.Directory).String()
 }
 
 func (s Saved) report(format string) string { return s.line("report") + " -o " + format }

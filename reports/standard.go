@@ -32,6 +32,6 @@ func defaultSLOs(r Run) []string {
 	if r.Check == nil || fitting == nil || r.Goal.Release != nil {
 		return said
 	}
-	flags := lists.Map(fitting, func(s scenarios.SLO) string { return shell.Flag("--slo", s.Text) })
+	flags := lists.Map(fitting, func(s scenarios.SLO) string { return shell.Flag("slo", s.Text).String() })
 	return append(said, "These SLOs would fit this service:"+strings.Join(flags, ""))
 }

@@ -39,7 +39,9 @@ func (a *app) readTyped(c *cobra.Command) {
 		}
 		return nil
 	})
-	a.resumeLine = a.typed.Resume()
+	if line := a.typed.Again(); line != "" {
+		a.resumeLine = line + " --resume"
+	}
 }
 
 // placesOf are the flag or its keys, as far as a later value would replace this one.

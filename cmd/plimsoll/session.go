@@ -89,7 +89,7 @@ func (a *app) runSession(o *sessionOptions, c *session.Config, run func(event.Li
 	view.end()
 	if result == nil {
 		o.servers.Close(nil)
-		if next := (reports.Saved{Resume: a.resumeLine}).NextText(subject.LackOf(err)); next != "" {
+		if next := (reports.Saved{Typed: a.typed.Again()}).NextText(subject.LackOf(err)); next != "" {
 			err = fault.WithRemedy(err, fault.Remedy{Text: "\n" + next})
 		}
 		if unwritten := o.outputs.commentOnError(err); unwritten != nil {
@@ -98,6 +98,7 @@ func (a *app) runSession(o *sessionOptions, c *session.Config, run func(event.Li
 		return err
 	}
 	a.runDir, result.Report.Saved.Cluster = result.Folder, c.Cluster.ContextFlags("")+c.Cluster.UserFlags()
+	result.Report.Saved.Typed = a.typed.Again()
 	result.Report.Saved.Resume = a.resumeLine
 	o.outputs.Annotate = result.File
 	err = errors.Join(judged(result.Judgement), err, a.deliver(result.Report, o.outputs, c.Reports.Save))

@@ -25,9 +25,5 @@ func ContextOf(flags *genericclioptions.ConfigFlags) Context {
 // Flags end a printed command for kubectl or plimsoll, so that it reaches the same place whatever is current when it is pasted. Each begins
 // with a space.
 func (c Context) Flags(namespace string) string {
-	text := shell.Flag("--context", c.Name) + shell.Flag("--kubeconfig", c.Kubeconfig)
-	if namespace == "" {
-		return text
-	}
-	return " -n " + namespace + text
+	return shell.Flag("n", namespace).With("context", c.Name).With("kubeconfig", c.Kubeconfig).String()
 }

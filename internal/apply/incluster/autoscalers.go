@@ -114,5 +114,5 @@ func (all autoscalers) undo(ctx context.Context) (err error) {
 func (all autoscalers) undoCommands() []string { return lists.Map(all, autoscalerChange.undoCommand) }
 
 func (a autoscalerChange) undoCommand() string {
-	return fmt.Sprintf("kubectl patch %s/%s --type merge%s%s", a.Kind, a.Name, shell.Flag("-p", string(a.undo)), a.flags)
+	return fmt.Sprintf("kubectl patch %s/%s --type merge%s%s", a.Kind, a.Name, shell.Flag("p", string(a.undo)), a.flags)
 }

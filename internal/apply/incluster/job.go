@@ -129,7 +129,7 @@ func (a *applying) changedCronJob(before objects.Object, e *objects.Edit) jobCha
 	patch := patchOf(e)
 	return jobChange{what: "is not started now. Its next runs get",
 		done: fmt.Sprintf("Changed: %s has the new values from its next run on", t),
-		undo: fmt.Sprintf("kubectl patch %s --type=json%s", t, shell.Flag("-p", string(patchOf(back)))),
+		undo: fmt.Sprintf("kubectl patch %s --type=json%s", t, shell.Flag("p", string(patchOf(back)))),
 		send: func(ctx context.Context, dryRun ...string) error {
 			_, err := t.Store(a.client).Patch(ctx, t.Object, types.JSONPatchType, patch, meta.PatchOptions{FieldManager: appliedBy, DryRun: dryRun})
 			return err

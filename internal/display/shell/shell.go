@@ -15,11 +15,3 @@ func Word(text string) string {
 }
 
 const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_@%+=:,./-"
-
-// Flag begins with a space. It is empty without a value.
-func Flag(name, value string) string {
-	if value == "" {
-		return ""
-	}
-	return " " + name + " " + Quote(value)
-}

@@ -50,8 +50,8 @@ func (c Config) Flags() string {
 	if strings.Contains(c.URL, "@") || len(c.Headers) > 0 {
 		return ""
 	}
-	return shell.Flag("--prometheus-url", c.URL) + shell.Flag("--prometheus-selector", c.Selector) +
-		shell.Flag("--prometheus-token-file", c.TokenFile) + shell.Flag("--prometheus-user-file", c.UserFile)
+	return shell.Flag("prometheus-url", c.URL).With("prometheus-selector", c.Selector).
+		With("prometheus-token-file", c.TokenFile).With("prometheus-user-file", c.UserFile).String()
 }
 
 // Validate also reads the files. Every error is the user's.

@@ -109,11 +109,7 @@ func (c Config) ContextFlags(namespace string) string {
 
 // UserFlags are those with which a printed command acts as the same user. Each begins with a space.
 func (c Config) UserFlags() string {
-	text := shell.Flag("--as", *c.kubectl().Impersonate)
-	for _, group := range *c.kubectl().ImpersonateGroup {
-		text += shell.Flag("--as-group", group)
-	}
-	return text
+	return shell.Flag("as", *c.kubectl().Impersonate).With("as-group", *c.kubectl().ImpersonateGroup...).String()
 }
 
 // askedCounters is empty if the run may choose their source.

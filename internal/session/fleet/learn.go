@@ -107,7 +107,7 @@ func (r *batch) learning(m *member) session.Config {
 
 func (r *batch) learn(ctx context.Context, m *member, config session.Config, refusal string) {
 	alone := "plimsoll tune " + config.Object + config.Cluster.ContextFlags(m.row.Namespace) + config.Choices.String()
-	alone += config.GivenFlags()
+	alone += config.GivenFlags().String()
 	if refusal != "" {
 		m.row.Why = refusal + ". Test it alone: " + alone
 		m.row.NotDue = true

@@ -91,7 +91,7 @@ func (r *batch) gather(ctx context.Context) (err error) {
 	for i := range r.members {
 		m := &r.members[i]
 		m.row.Digest = fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %q %q %q %v %v%s",
-			m.id(), m.text, server, r.each.SLOs, r.each.Cluster.Live, r.check.FailOnTooLarge, r.configOf(*m).GivenFlags())))
+			m.id(), m.text, server, r.each.SLOs, r.each.Cluster.Live, r.check.FailOnTooLarge, r.configOf(*m).GivenFlags().ForHash())))
 		if m.file.Job != nil {
 			m.row.Digest = fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, m.row.Digest, r.each.MaxDuration)))
 		}

@@ -220,7 +220,7 @@ func HowToApply(result Result) (command, does string) {
 	if result.Dir == "" {
 		return "", ""
 	}
-	apply := "plimsoll apply" + shell.Flag("", filepath.Join(result.Dir, ReportName))[1:] + " --to ."
+	apply := "plimsoll apply " + shell.Word(filepath.Join(result.Dir, ReportName)) + " --to ."
 	switch confirmed := Confirmed(result.Report, result.Dir); {
 	case len(Untested(result.Report)) > 0:
 		return apply + " --branch new-sizes --allow untested",

@@ -60,6 +60,7 @@ func Write(ctx context.Context, o Options, c subject.Config, out io.Writer, say 
 		_, c.File, _ = subject.ChooseDocker("", c.Docker.Files)
 	}
 	p := &planner{Options: o, Config: c, job: ci.Pipeline{Host: o.Host, From: o.InstallFrom, Version: c.Version}}
+	p.job.HasSubmodules = exists(".gitmodules")
 	switch {
 	case o.Weekly:
 		err = fault.BadInput(p.planWeekly())
@@ -99,8 +100,8 @@ func (p *planner) planWeekly() error {
 		flags += " --prometheus-allow-partial"
 	}
 	p.job.Test = ci.Test{Mode: ci.Weekly, Namespace: *p.Cluster.Kubectl.Namespace}
-	p.job.Arguments = cmp.Or(shell.Flag("-n", p.job.Namespace), " -A") +
-		shell.Flag("--context", *p.Cluster.Kubectl.Context) + flags
+	p.job.Arguments = cmp.Or(shell.Flag("n", p.job.Namespace).String(), " -A") +
+		shell.Flag("context", *p.Cluster.Kubectl.Context).String() + flags
 	return p.Prometheus.Validate()
 }
 

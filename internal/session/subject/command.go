@@ -9,7 +9,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/release"
-	"github.com/plimsoll/plimsoll/scenarios"
 )
 
 // CommandLine is what the user has typed, after it was parsed. The saved test, the next command and the line for
@@ -23,8 +22,8 @@ type CommandLine struct {
 // unrepeatable matches a value that may hold a password or a token, reads a pipe, or would be taken for a flag.
 var unrepeatable = regexp.MustCompile(`://.*[@?]|^-|/dev/(stdin|fd/\d+)$`)
 
-// Resume returns the command line with --resume, ready to be pasted, or "" if that line may not be printed.
-func (l CommandLine) Resume() string {
+// Again returns the command line to which --resume can be added, or "" if that line may not be printed.
+func (l CommandLine) Again() string {
 	flags := l.Flags.Without("resume", "from", "start") // the last two say how a search begins
 	words := slices.Clone(l.Arguments)
 	for _, o := range flags.Without("header-from") { // the source of a header only looks like a secret
@@ -35,7 +34,7 @@ func (l CommandLine) Resume() string {
 	if hasSecret || slices.ContainsFunc(words, isUnfit) {
 		return ""
 	}
-	return l.with(flags) + " --resume"
+	return l.with(flags)
 }
 
 // Bind returns the command line of apply with --bind. It leaves out what may be secret.
@@ -67,13 +66,11 @@ func withoutSecret(o shell.Option) shell.Option {
 	return o
 }
 
-// GivenFlags returns the flags that give a test a token or data, each after a space. They hold no secret.
-func (c Config) GivenFlags() (flags string) {
-	for _, h := range c.Headers {
-		flags += shell.Flag("--header-from", h.flag)
-	}
+// GivenFlags returns the flags that give this workload's test a token or data. They hold no secret.
+func (c Config) GivenFlags() shell.Options {
+	flags := shell.Flag("header-from", lists.Map(c.Headers, func(h HeaderSource) string { return h.flag })...)
 	if c.CloneVolumes {
-		flags += " --clone-volumes"
+		flags = append(flags, shell.Option{Name: "clone-volumes", IsBare: true})
 	}
 	return flags
 }
@@ -89,26 +86,27 @@ func (c Config) TuneCommand(s Subject, namespace string) string {
 // commandLine returns a command with this name for the workload of s. It repeats every typed flag, except for the
 // user's consent to this run, and the flags that a new scenario file holds.
 func (c Config) commandLine(name string, s Subject, namespace string) string {
-	command := "plimsoll " + name + c.Release.Arguments()
-	if c.Selector != "" {
-		command += " -l " + shell.Word(c.Selector) + " --entry"
-	}
-	switch {
-	case c.Docker.Given():
-		command += " " + c.Docker.arguments()
-	case s.File.Workload.Kind == scenarios.Kubernetes:
-		command = strings.TrimSpace(command+" "+c.Object) + c.Cluster.ContextFlags(namespace)
-	}
 	flags := c.Typed.Flags.Without("yes", "live", "setup", "learn", "dry-run", "resume")
-	// The run has resolved these flags, for example to one workload of a folder, or has added the user's answers.
-	flags = flags.Without("values", "set", "set-string", "release", "set-image", "with", "without", "empty", "service",
-		"entry", "selector", "namespace", "context", "kubeconfig", "allow", "file", "header-from", "clone-volumes")
-	flags = flags.With("allow", strings.Join(c.Cluster.Allow, ",")).With("file", c.File)
 	if s.Unsaved {
 		flags = flags.Without("path", "slo", "max-duration")
 	}
 	if s.Unsaved && s.Launch == nil { // the new file of a launch has production's peak
 		flags = flags.Without("rate")
 	}
-	return command + shell.Options(lists.Map(flags, withoutSecret)).String() + c.GivenFlags()
+	flags = lists.Map(flags, withoutSecret)
+	flags = flags.Without("allow").With("allow", strings.Join(c.Cluster.Allow, ",")) // with the user's answers
+	if c.Docker.Given() {
+		return CommandLine{Command: name, Arguments: c.Typed.Arguments}.with(flags)
+	}
+	command := "plimsoll " + name + c.Release.Arguments()
+	if c.Selector != "" {
+		command += shell.Flag("l", c.Selector).String() + " --entry"
+	}
+	if s.InCluster() {
+		command = strings.TrimSpace(command+" "+c.Object) + c.Cluster.ContextFlags(namespace)
+	}
+	// The run has resolved these flags, for example to one workload of a folder.
+	flags = flags.Without("values", "set", "set-string", "release", "set-image", "with", "entry", "selector",
+		"namespace", "context", "kubeconfig", "file", "header-from", "clone-volumes")
+	return command + append(flags.With("file", c.File), c.GivenFlags()...).String()
 }

@@ -29,7 +29,7 @@ func TestTuneCommand(t *testing.T) {
 		"prometheus-url=https://me:hunter22@metrics.test", "prometheus-header=X-Key: hunter22")
 	s := Subject{File: scenarios.File{Workload: scenarios.Workload{Kind: scenarios.Kubernetes}}}
 	const (
-		start = "plimsoll tune deploy/web -n shop --context 'prod'"
+		start = "plimsoll tune deploy/web -n shop --context prod"
 		load  = ` --path '/a?b=c' --slo 'p99 < 1s' --rate 300/s`
 		rest  = ` --metrics sidecar --agents 2 --kubelet-insecure-tls --exec=false --token ''"${TOKEN:?}"` +
 			` --prometheus-url ''"${PROMETHEUS_URL:?}" --prometheus-header 'X-Key: '"${PROMETHEUS_X_KEY:?}"` +
@@ -47,6 +47,38 @@ func TestTuneCommand(t *testing.T) {
 	}
 }
 
+func TestTuneCommandRepeatsWhatWasTypedForDocker(t *testing.T) {
+	c := Config{Docker: Docker{Compose: "compose.yaml", Service: "web"}}
+	c.Typed.Flags = typed("file=compose.yaml", "file=my test.yaml", "service=web", "port=81", "without=mail", "yes",
+		"header-from=Token=env:T", "before=../main")
+	want := "plimsoll tune --file compose.yaml --file 'my test.yaml' --service web --port 81 --without mail" +
+		" --header-from Token=env:T"
+	if got := c.TuneCommand(Subject{}, ""); got != want {
+		t.Errorf("%s, want %s", got, want)
+	}
+	c.Typed = CommandLine{Arguments: []string{"docker://shop/web"}}
+	if got := c.TuneCommand(Subject{}, ""); got != "plimsoll tune docker://shop/web" {
+		t.Errorf("for an image: %s", got)
+	}
+}
+
+// Each flag is spelled as the line for --resume spells it, and the identity of the run stays that of earlier releases.
+func TestResolvedFlagsAreSpelledLikeTypedOnes(t *testing.T) {
+	header, _ := ParseHeaderSource("Token=env:T")
+	c := Config{Object: "deploy/web", Headers: []HeaderSource{header}, CloneVolumes: true}
+	c.Cluster.Kubectl = kubernetes.Flags()
+	*c.Cluster.Kubectl.Context = "prod"
+	c.Typed = CommandLine{Command: "tune", Arguments: []string{"deploy/web"}}
+	c.Typed.Flags = typed("context=prod", "header-from=Token=env:T", "clone-volumes")
+	s := Subject{File: scenarios.File{Workload: scenarios.Workload{Kind: scenarios.Kubernetes}}}
+	if got := c.TuneCommand(s, ""); got != c.Typed.Again() {
+		t.Errorf("%s, want %s", got, c.Typed.Again())
+	}
+	if got := c.identifyingFlags(s); got != " --header-from 'Token=env:T' --clone-volumes" {
+		t.Errorf("the identity has %s", got)
+	}
+}
+
 func TestResume(t *testing.T) {
 	for words, want := range map[string]string{
 		"resume,slo=p99 < 1s,rate=5x":             "--slo 'p99 < 1s' --rate 5x",
@@ -60,11 +92,11 @@ func TestResume(t *testing.T) {
 		"file=-":                                  "",
 	} {
 		if want != "" {
-			want = "plimsoll tune deploy/web " + want + " --resume"
+			want = "plimsoll tune deploy/web " + want
 		}
 		flags := typed(strings.Split(words, ",")...)
 		line := CommandLine{Command: "tune", Arguments: []string{"deploy/web"}, Flags: flags}
-		if got := line.Resume(); got != want {
+		if got := line.Again(); got != want {
 			t.Errorf("%s: %q, want %q", words, got, want)
 		}
 	}

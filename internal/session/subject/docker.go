@@ -77,22 +77,6 @@ func (d Docker) name() string {
 	return d.Service
 }
 
-// arguments name the same again.
-func (d Docker) arguments() string {
-	if d.Image != "" {
-		return shell.Word(ImageScheme + d.Image)
-	}
-	words := ""
-	for _, file := range d.Files {
-		words += shell.Flag("-f", file)
-	}
-	return cmp.Or(strings.TrimSpace(words), shell.Word(d.Compose)) + shell.Flag(map[bool]string{true: "--entry", false: "--service"}[d.All], d.Service) + d.choices()
-}
-
-func (d Docker) choices() string {
-	return shell.Flag("--with", strings.Join(d.With, ",")) + shell.Flag("--without", strings.Join(d.Without, ",")) + shell.Flag("--empty", strings.Join(d.Empty, ","))
-}
-
 // ProjectOf refuses a container that is no server of it.
 func (c Config) ProjectOf(ctx context.Context, w scenarios.Workload, warn func(string)) (*types.Project, error) {
 	if w.Image != "" {
@@ -196,7 +180,8 @@ func (d Docker) belongs(path string, w scenarios.Workload) error {
 	case d.Compose != "" && len(w.Compose) > 0 && slices.Contains([]string{absolute(d.Compose), absolute(cmp.Or(files...))}, absolute(w.Compose[0])) && w.Name == d.Service:
 		return nil
 	}
-	return fmt.Errorf("%s already exists, and is not for %s; choose another file with --file", path, d.arguments())
+	return fmt.Errorf("%s already exists, and is not for %s of %s; choose another file with --file",
+		path, d.name(), cmp.Or(d.Image, d.Compose))
 }
 
 // overrideDocker puts the arguments over the file.
@@ -217,7 +202,10 @@ func (c Config) overrideDocker(ctx context.Context, s *Subject, warn func(string
 	}
 	w.Image, w.Port = c.Docker.Image, cmp.Or(c.Docker.Port, w.Port)
 	_, err := c.chooseServices(ctx, w, func(string) {}) // opening warns
-	s.others = fmt.Appendf(nil, "\n# %s %d %t %q%s", w.Image, w.Port, c.Docker.All, c.Keep, c.Docker.choices())
+	d := c.Docker
+	choices := shell.Flag("with", strings.Join(d.With, ",")).With("without", strings.Join(d.Without, ","))
+	choices = choices.With("empty", strings.Join(d.Empty, ","))
+	s.others = fmt.Appendf(nil, "\n# %s %d %t %q%s", w.Image, w.Port, d.All, c.Keep, choices.ForHash())
 	return err
 }
 

@@ -124,7 +124,7 @@ func (r *Reader) ReadService(ctx context.Context) (Subject, error) {
 
 // identifyingFlags returns the flags that change the test but not the text of its file, for the hash of s.
 func (c Config) identifyingFlags(s Subject) string {
-	flags := c.GivenFlags()
+	flags := c.GivenFlags().ForHash()
 	if c.Next != nil {
 		flags += " " + c.Next.ID
 	}

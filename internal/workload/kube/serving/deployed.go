@@ -191,7 +191,7 @@ func (d Deployed) undoCommand(before trial.Settings) string {
 		}
 	}
 	text, _ := json.Marshal(patch) // maps and texts
-	return fmt.Sprintf("kubectl patch %s%s --type=json%s", d.source, d.flags, shell.Flag("-p", string(text)))
+	return fmt.Sprintf("kubectl patch %s%s --type=json%s", d.source, d.flags, shell.Flag("p", string(text)))
 }
 
 // withAmounts leaves other resources as they are. 0 is "not set".
