@@ -1,6 +1,5 @@
 # Load-tests each pull request beside its target branch, <% if .InCluster %>in your cluster<% else %>on the runner<% end %>. It deploys nothing.
 # Written by "plimsoll init --ci github", which can write it again. See Plimsoll's docs/ci.md.
-#
 <%- if .NamesSecrets %>
 # Who gets the secrets that this file names? No label changes that, and neither does who starts the job.
 # - A colleague, whose pull request comes from a branch of this repository, gets all of them.
