@@ -15,7 +15,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -279,7 +278,7 @@ func lostItsSession(k KindResult) bool {
 	}
 	status := k.Unexpected.Status
 	isDenied := status == http.StatusUnauthorized || status == http.StatusForbidden
-	return isDenied || k.ErrorPages[scenarios.LoginPage] > 0 || redact.LeadsToLoginPage(k.Unexpected.String())
+	return isDenied || k.ErrorPages[scenarios.LoginPage] > 0 || k.Unexpected.ToLoginPage()
 }
 
 // begin logs in and sends the setup. It returns the answers that end the run there.

@@ -40,6 +40,8 @@ type Answer struct {
 	BodyBytes int `json:"body_bytes,omitempty"`
 	// RedirectsTo is like https://shop.example; empty unless a redirect leads to another host or scheme.
 	RedirectsTo string `json:"redirects_to,omitempty"`
+	// ToLoginPage is true for an unexpected redirect to a log-in page.
+	ToLoginPage bool `json:"to_login_page,omitempty"`
 	// Expected is true if the file counts it as ok.
 	Expected bool `json:"expected"`
 	// ErrorPage is scenarios.LoginPage or scenarios.GraphQLErrors if the reply failed as one of these.
@@ -247,7 +249,9 @@ func (s *single) send(ctx context.Context, kind *hitKind, v values) (a Answer, r
 		return a, reply, text
 	}
 	a.RedirectsTo = without(secrets(), otherOrigin(request, reply))
-	a.Got = s.onReply.describe(secrets(), kind.name, r, judged).String()
+	described := s.onReply.describe(secrets(), kind.name, r, judged)
+	a.Got = described.String()
+	a.ToLoginPage = described.ToLoginPage()
 	a.ErrorPage = judged.errorPage
 	if judged.outcome == outcomeUnexpectedBody && judged.why == "" {
 		a.Got += fmt.Sprintf(", without %q in its body", kind.search.text)

@@ -27,6 +27,9 @@ type Reply struct {
 	Why string `json:"why,omitempty"`
 }
 
+// ToLoginPage reports whether the reply is a redirect to a log-in page.
+func (r Reply) ToLoginPage() bool { return r.Status/100 == 3 && r.Location != "" }
+
 // String is like "302 to /login" or "200, but it has GraphQL errors".
 func (r Reply) String() string {
 	text := scenarios.StatusText(r.Status)

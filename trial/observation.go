@@ -206,6 +206,9 @@ type KindLoad struct {
 	// body. FirstError is that of the first hit without a reply. Either may be empty.
 	Unexpected string `json:"first_unexpected_reply,omitempty"`
 	FirstError string `json:"first_error,omitempty"`
+	// UnexpectedStatus is the status of that first reply. ToLoginPage is true if it redirects to a log-in page.
+	UnexpectedStatus int  `json:"first_unexpected_status,omitempty"`
+	ToLoginPage      bool `json:"redirects_to_login_page,omitempty"`
 	// ErrorPages counts the replies that failed as "a log-in page" or with "GraphQL errors".
 	ErrorPages map[string]int64 `json:"error_pages,omitempty"`
 	// Outcomes and Response are as for the whole load. They are absent unless an SLO names this kind.

@@ -144,8 +144,7 @@ func LoadAdvice(l Load) string {
 	for _, k := range l.Kinds {
 		for _, status := range slices.Sorted(maps.Keys(k.Statuses)) {
 			// The file may expect a 404, so the first unexpected reply has to have this status.
-			isUnexpected := strings.HasPrefix(k.Unexpected, scenarios.StatusText(status))
-			if n := min(k.Statuses[status], k.Hits-k.OK); refusal(status) && isUnexpected && n > most {
+			if n := min(k.Statuses[status], k.Hits-k.OK); refusal(status) && status == k.UnexpectedStatus && n > most {
 				advice = k.Name + ": " + Advice(status)
 				most = n
 			}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // codeKilled is SIGKILL as a shell reports it.
@@ -61,12 +62,9 @@ func oomEvidence(goal Goal, step Step, o Observation, k Kill) string {
 	if limit == goal.Before.Limit(l) || !slices.ContainsFunc(goal.Limits, func(s Searched) bool { return s.Limit == l && limit < s.Max }) { // not lowered
 		return ""
 	}
-	times := 0
-	for _, other := range o.Kills {
-		if other.Container == k.Container && (other.unexplained() || isOOM(other.Kind)) {
-			times++
-		}
-	}
+	times := lists.Count(o.Kills, func(other Kill) bool {
+		return other.Container == k.Container && (other.unexplained() || isOOM(other.Kind))
+	})
 	switch {
 	case times > 1:
 		return fmt.Sprintf("it was killed %d times", times)

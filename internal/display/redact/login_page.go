@@ -8,7 +8,6 @@ var (
 	loginPage = regexp.MustCompile(`(?i)` + loginWords)
 	// plainLoginPage finds a path that has nothing but the name of a log-in page.
 	plainLoginPage = regexp.MustCompile(`(?i)^(/` + loginWords + `/?)($|[?;#])`)
-	toLoginPage    = regexp.MustCompile(`(?i)^3\d\d to \S*` + loginWords)
 )
 
 // LoginPage returns what may be saved of the address of a redirect: "/login" of "/login?next=/anna", and
@@ -22,6 +21,3 @@ func LoginPage(address string) string {
 	}
 	return ""
 }
-
-// LeadsToLoginPage reports whether a reply such as "302 to /login" is a redirect to a log-in page.
-func LeadsToLoginPage(reply string) bool { return toLoginPage.MatchString(reply) }

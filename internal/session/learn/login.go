@@ -4,7 +4,6 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -20,7 +19,7 @@ func MissingLogin(t scenarios.Traffic, kinds []trial.KindLoad) trial.Lack {
 		if failsMostlyWith(k, isDenial) {
 			return trial.LacksLogin
 		}
-		if failsMostlyWith(k, isRedirect) && redact.LeadsToLoginPage(k.Unexpected) {
+		if failsMostlyWith(k, isRedirect) && k.ToLoginPage {
 			return trial.LacksSession
 		}
 	}

@@ -52,6 +52,8 @@ func LoadOf(r loadgen.Result, slos []scenarios.SLO) *trial.Load {
 		}
 		if k.Unexpected != nil {
 			kind.Unexpected = k.Unexpected.String()
+			kind.UnexpectedStatus = k.Unexpected.Status
+			kind.ToLoginPage = k.Unexpected.ToLoginPage()
 		}
 		kind.ErrorPages = k.ErrorPages
 		if slices.ContainsFunc(slos, func(s scenarios.SLO) bool { return s.Request != "" && s.Request == k.Name }) {

@@ -105,6 +105,7 @@ func Hits(ctx context.Context, load LoadFunc, traffic scenarios.Traffic, address
 		}
 		if a.Replied && (a.Again || !a.Failing()) {
 			refused := trial.KindLoad{Name: a.Hit, Hits: 1, Statuses: map[int]int64{a.Status: 1}, Unexpected: a.Got}
+			refused.ToLoginPage = a.ToLoginPage
 			if a.ErrorPage != "" {
 				refused.ErrorPages = map[string]int64{a.ErrorPage: 1}
 			}
