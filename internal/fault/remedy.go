@@ -9,11 +9,14 @@ type Remedy struct {
 	Flag, Value string
 	// Text follows that of the error, and begins with its own punctuation.
 	Text string
+	// Lead is the part of Text before "add --allow". It is empty for other flags.
+	Lead string
 }
 
 // Allow is the remedy for a refusal. anyway is like "to test it anyway,".
 func Allow(anyway, words string) Remedy {
-	return Remedy{Flag: "--allow", Value: words, Text: "; " + anyway + " add --allow " + words}
+	lead := "; " + anyway + " "
+	return Remedy{Flag: "--allow", Value: words, Lead: lead, Text: lead + "add --allow " + words}
 }
 
 type remedied struct {

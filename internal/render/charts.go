@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/fault"
 )
 
 // remoteChart is a chart outside of the checkout. It has no repository if "helm pull" can't get it.
@@ -146,7 +148,7 @@ func (s *Search) fetch(c *Release, made *ChartCopy, to string, depth int) error 
 	from := s.folderOf(c)
 	if from == "" {
 		if err := s.pullOnce(c.remote, to); err != nil {
-			return fmt.Errorf("the chart %s: %w; %s", c.remote.name, err, s.pullAdvice(depth > 0))
+			return fault.WithDetails(fmt.Errorf("the chart %s: %w", c.remote.name, err), "; "+s.pullAdvice(depth > 0))
 		}
 		return nil
 	}

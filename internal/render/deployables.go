@@ -69,7 +69,7 @@ func Render(ctx context.Context, where Where, want Workload) ([]Rendered, error)
 		}
 	}
 	if len(all) == 0 && len(broken) > 0 {
-		return nil, listed(broken, "%s can't be rendered:", s.Name(where.Path))
+		return nil, listed(fmt.Errorf("%s can't be rendered", s.Name(where.Path)), ":", broken)
 	}
 	return all, nil
 }

@@ -45,11 +45,11 @@ func (s *Search) Find() (Object, error) {
 	case s.ctx.Err() != nil:
 		return Object{}, s.ctx.Err()
 	case len(places) > 1:
-		return Object{}, fmt.Errorf("%s is deployed from %d places; name a folder or file that only the right place has with --to:%s",
-			s.want, len(places), Lines(places))
+		return Object{}, fault.WithDetails(fmt.Errorf("%s is deployed from %d places", s.want, len(places)),
+			"; name a folder or file that only the right place has with --to:"+Lines(places))
 	case len(f.Broken) > 0:
-		return Object{}, listed(f.Broken,
-			"%s may be set in what can't be rendered; repair that, or name another folder or file with --to:", s.want)
+		return Object{}, listed(fmt.Errorf("%s may be set in what can't be rendered", s.want),
+			"; repair that, or name another folder or file with --to:", f.Broken)
 	case len(places) == 0:
 		unread := s.unreadWith(s.want.Name)
 		for _, path := range slices.Sorted(maps.Keys(unread)) {
@@ -57,9 +57,9 @@ func (s *Search) Find() (Object, error) {
 				f.notes = append(f.notes, fmt.Errorf("%s: %w", s.Name(path), unread[path]))
 			}
 		}
-		return Object{}, absentError{listed(f.notes,
-			"nothing in %s renders %s of namespace %s; for a chart, --chart, --values and --release say how it is installed",
-			s.Name(s.Where.Path), s.want, s.want.Namespace)}
+		err := fmt.Errorf("nothing in %s renders %s of namespace %s", s.Name(s.Where.Path), s.want, s.want.Namespace)
+		const advice = "; for a chart, --chart, --values and --release say how it is installed"
+		return Object{}, absentError{listed(err, advice, f.notes)}
 	}
 	return f.Matches[0], s.confirm(f.Matches[0])
 }
@@ -68,8 +68,8 @@ func (s *Search) Find() (Object, error) {
 func (s *Search) confirm(o Object) error {
 	switch r, by := o.Root, s.want.DeployedBy; {
 	case r.Guessed() && !s.tied(o) && (!isDefaults(r.Path) || by != nil && by.Kind != trial.ByHelm):
-		return fmt.Errorf("nothing ties %s to %s of namespace %s; point --to at the file of values that it is installed with",
-			s.Describe(r), s.want, s.want.Namespace)
+		err := fmt.Errorf("nothing ties %s to %s of namespace %s", s.Describe(r), s.want, s.want.Namespace)
+		return fault.WithDetails(err, "; point --to at the file of values that it is installed with")
 	case s.want.HasNamesakes && (o.Namespace == "" || r.Guessed()) && !s.marked(r):
 		return fmt.Errorf("several namespaces have %s, and %s names no namespace; give each its own overlay or values. "+
 			"If only namespace %s is deployed from there, scan or tune that one alone",
@@ -150,8 +150,8 @@ func Lines[T any](all []T) (list string) {
 }
 
 // listed is an error with its causes below it. It is bad input if a cause is.
-func listed(causes []error, format string, args ...any) error {
-	err := errors.New(fmt.Sprintf(format, args...) + Lines(causes))
+func listed(err error, advice string, causes []error) error {
+	err = fault.WithDetails(err, advice+Lines(causes))
 	if fault.KindOf(errors.Join(causes...)) == fault.Input {
 		return fault.BadInput(err)
 	}

@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/yamledit"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -249,8 +250,8 @@ func (s *Search) contentOf(l Layer, chart string, e Edits) ([]byte, error) {
 func (s *Search) errEncryptedValues(file string) error {
 	switch name := s.Name(file); {
 	case slices.Contains(s.Where.Values, file):
-		return fmt.Errorf("%s %w; decrypt it into a file that Git ignores, and give that file to --values",
-			name, ErrEncrypted)
+		return fault.WithDetails(fmt.Errorf("%s %w", name, ErrEncrypted),
+			"; decrypt it into a file that Git ignores, and give that file to --values")
 	case s.isForTest:
 		return fmt.Errorf("%s %w; decrypt it, and name the chart's folder with that file in --values",
 			name, ErrEncrypted)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -121,5 +122,5 @@ func withSetAdvice(r *Root, err error) error {
 			text = strings.NewReplacer(v.Value, "(hidden)", PlainValue(v), "(hidden)").Replace(text)
 		}
 	}
-	return fmt.Errorf("%s; %s", text, advice)
+	return fault.WithDetails(errors.New(text), "; "+advice)
 }

@@ -326,6 +326,22 @@ func commonSteps(a, b string) (n int) {
 	return n
 }
 
+// describeValues names a file of Helm values with the folder of its chart.
+func (s *Search) describeValues(file, chart string) string {
+	if isDefaults(file) {
+		return "the Helm values " + s.Name(file)
+	}
+	return "the Helm values " + s.Name(file) + " for the chart " + s.Name(chart)
+}
+
+// HasValuesNamed reports whether Describe gives this name to any file of the checkout, as the values of any chart.
+func (s *Search) HasValuesNamed(place string) bool {
+	return slices.ContainsFunc(slices.Concat(s.charts, []string{s.Where.Chart}), func(chart string) bool {
+		isNamed := func(file string) bool { return s.describeValues(file, chart) == place }
+		return slices.ContainsFunc(s.paths, isNamed) || slices.ContainsFunc(s.Where.Values, isNamed)
+	})
+}
+
 // Describe names a root, and the top that deploys it.
 func (s *Search) Describe(r *Root) string {
 	switch name := s.Name(r.Path); {
@@ -341,10 +357,8 @@ func (s *Search) Describe(r *Root) string {
 			name += " (" + s.Name(r.Path) + ")"
 		}
 		return name + " from " + s.Name(r.Top().Path)
-	case r.Chart != nil && isDefaults(r.Path):
-		return "the Helm values " + name
 	case r.Chart != nil:
-		return "the Helm values " + name + " for the chart " + s.Name(r.Chart.Folder)
+		return s.describeValues(r.Path, r.Chart.Folder)
 	case r.Overlay != nil:
 		return "the Kustomize overlay " + name
 	case r.plain != nil:

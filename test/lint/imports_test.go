@@ -34,7 +34,7 @@ var mayImport = map[string][]string{
 		"workload/kube/copies", "workload/kube/deployed", "autoscaling"},
 	"workload/kube/load":   {"fault", "scenarios", "loadgen", "kubernetes", "kubernetes/agent", "session/runner"}, // no workload: one load may serve several
 	"yamledit":             {"input"},
-	"apply/gitops/sources": {"autoscaling", "render", "sizing/runtimes", "trial", "yamledit"},
+	"apply/gitops/sources": {"autoscaling", "fault", "render", "sizing/runtimes", "trial", "yamledit"},
 	"input/recorded":       {"input", "scenarios", "display/units", "store/savefile"},
 	"trial/metric":         {},
 	"scenarios":            {"input", "trial/metric", "queue/brokers"},

@@ -4,10 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/apply"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/reports"
 )
@@ -27,19 +27,11 @@ func (l leftOut) Unwrap() error { return l.cause }
 func (l leftOut) isFailure() bool { return !apply.IsLeft(l.cause) }
 
 // forReviewers returns the cause without its details, and without the remedies, which are for the command line.
-// Details are on indented lines, and a remedy follows a semicolon.
 func (l leftOut) forReviewers() string {
-	var causes []string
-	for line := range strings.SplitSeq(l.cause.Error(), "\n") {
-		if !strings.HasPrefix(line, " ") {
-			cause, _, _ := strings.Cut(line, "; ")
-			causes = append(causes, cause)
-		}
-	}
 	if !l.isFailure() {
-		return strings.Join(causes, "; ")
+		return fault.Brief(l.cause)
 	}
-	return "it could not be edited: " + strings.Join(causes, "; ")
+	return "it could not be edited: " + fault.Brief(l.cause)
 }
 
 // leave lists a workload that gets no commit.

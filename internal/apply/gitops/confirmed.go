@@ -14,6 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/internal/store/savefile"
 )
 
@@ -142,7 +143,7 @@ func (c Config) withConfirmed(tested memory) (sources.File, error) {
 
 // recordInCheckout only warns if it fails: the values are written by then.
 func (c Config) recordInCheckout(tested memory) {
-	if c.DryRun || !(repository{root: c.Root}).exists() {
+	if c.DryRun || !render.IsCheckout(c.Root) {
 		return
 	}
 	c.Noise = 0 // the user commits anyway

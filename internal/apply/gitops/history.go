@@ -3,10 +3,10 @@ package gitops
 import (
 	"context"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/render"
 )
 
 // commit is one that the repository has.
@@ -58,14 +58,9 @@ func (r repository) remember(ctx context.Context, tips ...string) (memory, error
 	return all, err
 }
 
-func (r repository) exists() bool {
-	_, missing := os.Stat(filepath.Join(r.root, ".git"))
-	return missing == nil
-}
-
 // rememberHead is empty for a folder without Git, or without commits.
 func (r repository) rememberHead(ctx context.Context) (memory, error) {
-	if !r.exists() {
+	if !render.IsCheckout(r.root) {
 		return nil, nil
 	}
 	return r.remember(ctx, "--ignore-missing", "HEAD")

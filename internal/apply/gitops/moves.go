@@ -21,7 +21,7 @@ func (c Config) followMoves(ctx context.Context, r result) func(memory) memory {
 	})
 	isOfOtherCluster := func(place string) bool {
 		places, _ := readPlaces() // after an error, all records count
-		return slices.Contains(places, place) || c.planner.HasValuesOf(place)
+		return slices.Contains(places, place) || c.planner.HasValuesOf(ctx, r.want, place)
 	}
 	return func(all memory) (own memory) {
 		if len(r.records) == 0 {

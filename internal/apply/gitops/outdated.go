@@ -41,7 +41,7 @@ func (b *branch) isOutdated(ctx context.Context, r record) bool {
 	scanned, isJudged := lists.Find(b.Judged, r.isOf)
 	if !isJudged {
 		places, err := b.planner.Places(ctx, r.want())
-		return err == nil && len(places) == 0 && !b.planner.HasValuesOf(r.place())
+		return err == nil && len(places) == 0 && !b.planner.HasValuesOf(ctx, r.want(), r.place())
 	}
 	name := shortNameOf(r.want())
 	hasFailed := slices.ContainsFunc(b.left, func(l leftOut) bool { return l.shortName == name && l.isFailure() })

@@ -27,7 +27,8 @@ func (c Config) planAsDecided(ctx context.Context, r *result) (sources.Edit, err
 	find = c.forProduction(r, find)
 	e, err := find(ctx, r.want)
 	if render.IsAbsent(err) && fault.KindOf(err) != fault.Input && c.isRoutine(*r) {
-		return e, apply.Left(fmt.Errorf("it has no manifest here, so another repository may deploy it; %w", err))
+		why := errors.New("it has no manifest here, so another repository may deploy it")
+		return e, apply.Left(fault.WithDetails(why, "; "+err.Error()))
 	}
 	if err != nil {
 		return e, err

@@ -1,6 +1,7 @@
 package gitops
 
 import (
+	"cmp"
 	"context"
 	"path/filepath"
 	"slices"
@@ -26,9 +27,7 @@ func narrowed(where render.Where, release *trial.Release) render.Where {
 	}
 	where.Path = tested.Path
 	where.Values = tested.Values
-	if where.Release == "" {
-		where.Release = release.HelmRelease
-	}
+	where.Release = cmp.Or(where.Release, release.HelmRelease)
 	return where.InChart()
 }
 

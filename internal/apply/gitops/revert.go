@@ -53,9 +53,6 @@ func (m Merged) Close() {
 func (m Merged) Revert(namespace, kind, name string, before, after trial.Settings) (command, place string) {
 	own := beforePlace(namespace, kind, name)
 	for _, c := range m.commits {
-		if !strings.Contains(c.message, own) {
-			continue
-		}
 		changes := slices.DeleteFunc(c.records(), func(r record) bool { return r.from == r.to })
 		isOther := func(r record) bool {
 			return !strings.HasPrefix(r.workload, own) || r.from != r.in(before) || r.to != r.in(after)
@@ -106,9 +103,6 @@ func (m Merged) Before(ctx context.Context, since time.Time, namespace, kind, na
 func (m Merged) recorded(namespace, kind, name string, now trial.Settings) (trial.Settings, time.Time) {
 	own := beforePlace(namespace, kind, name)
 	for _, c := range m.commits {
-		if !strings.Contains(c.message, own) {
-			continue
-		}
 		changes := slices.DeleteFunc(c.records(), func(r record) bool { return !strings.HasPrefix(r.workload, own) })
 		if len(changes) == 0 || slices.ContainsFunc(changes, func(r record) bool { return r.to != r.in(now) }) {
 			continue // it may be for another cluster

@@ -2,9 +2,6 @@ package sources
 
 import (
 	"context"
-	"os"
-	"path/filepath"
-	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/render"
@@ -71,9 +68,7 @@ func (p *Planner) Places(ctx context.Context, want Want) (map[string]trial.Setti
 
 // HasValuesOf reports whether a place is a file of Helm values that the checkout still has. Places misses such a
 // file if only the user's flags tie it to its chart.
-func (p *Planner) HasValuesOf(place string) bool {
-	name, isOfHelm := strings.CutPrefix(place, "the Helm values ")
-	name, _, _ = strings.Cut(name, " for the chart ")
-	_, missing := os.Stat(filepath.Join(p.Where.Root, name))
-	return isOfHelm && missing == nil && (p.Where.Chart != "" || len(p.Where.Values) > 0)
+func (p *Planner) HasValuesOf(ctx context.Context, want Want, place string) bool {
+	s, err := p.NewSearch(ctx, want.Workload)
+	return err == nil && (p.Where.Chart != "" || len(p.Where.Values) > 0) && s.HasValuesNamed(place)
 }

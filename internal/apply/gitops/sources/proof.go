@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/render"
 )
 
@@ -138,7 +139,7 @@ func (s *search) unchanged(before, after *render.Root, e render.Edits) error {
 	}
 	found, err := s.differences(before, after, nil, e, nil)
 	if found = slices.DeleteFunc(found, s.passesOn(before, e)); len(found) > 0 {
-		return fmt.Errorf("these fields would change:%s", render.Lines(found))
+		return fault.WithDetails(errors.New("these fields would change"), ":"+render.Lines(found))
 	}
 	return err
 }
@@ -214,9 +215,11 @@ func (s *search) onlyDerived(r *render.Root, found []difference, changes []chang
 	}
 	switch {
 	case others != nil:
-		return fmt.Errorf("the edit would change these fields too; give the workload values of its own:%s", render.Lines(others))
+		return fault.WithDetails(errors.New("the edit would change these fields too"),
+			"; give the workload values of its own:"+render.Lines(others))
 	case missed != nil:
-		return fmt.Errorf("the edit does not reach these fields, because something else sets them; change them there:%s", render.Lines(missed))
+		return fault.WithDetails(errors.New("the edit does not reach these fields, because something else sets them"),
+			"; change them there:"+render.Lines(missed))
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/internal/yamledit"
 )
@@ -180,5 +181,5 @@ func (s *search) withUncommitted(err error) error {
 	if len(overrides) == 0 {
 		return err
 	}
-	return fmt.Errorf("%w\nMove the resources into a committed file of values, out of:%s", err, render.Lines(overrides))
+	return fault.WithDetails(err, "\nMove the resources into a committed file of values, out of:"+render.Lines(overrides))
 }
