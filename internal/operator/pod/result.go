@@ -87,11 +87,10 @@ func verdict(r api.Result, found *session.Result, err error) api.Result {
 		r.Warnings = forStatus(slices.Concat(warningsOf(found.Report), r.Warnings))
 	}
 	if err != nil {
-		before, after, said := strings.Cut(r.Message, err.Error()) // a report that an error has cut short gives it as its reason
-		if !said {
-			before += "\n"
+		if r.Phase == api.NotMeasured && fault.KindOf(err) != fault.Restore { // the report gives the error as its reason
+			r.Message = ""
 		}
-		r.Message = strings.TrimSpace(before + fault.MessageWith(err, inSpec) + after)
+		r.Message = strings.TrimSpace(r.Message + "\n" + fault.MessageWith(err, inSpec))
 	}
 	if r.Phase == api.Passed && len(r.Warnings) > 0 {
 		r.Message += "; see " + units.Count(len(r.Warnings), "warning") + " in status.warnings"
@@ -103,7 +102,7 @@ func verdict(r api.Result, found *session.Result, err error) api.Result {
 func inSpec(r fault.Remedy) string {
 	switch r.Flag {
 	case "--allow":
-		return "; to test it anyway, add to spec.allow: " + strings.ReplaceAll(r.Value, ",", ", ")
+		return r.Lead + "add to spec.allow: " + strings.ReplaceAll(r.Value, ",", ", ")
 	case "--max-time":
 		return "; raise spec.maxMinutes"
 	case "--image", "--pod-template":

@@ -45,7 +45,7 @@ func (p *Pod) session(ctx context.Context, job metav1.Object, progress *progress
 		LookupEnv:  func(name string) (string, bool) { return p.LookupEnv(api.ValuesPrefix + name) },
 		Uncompared: slices.Contains(p.Test.Allow, policy.IgnoreProduction),
 		Cluster: cluster.Config{Kubectl: p.kubectl().WithWrapConfigFn(ownedBy(job)), Image: p.Image,
-			Allow: policy.RisksOf(p.Test), Unapproved: p.Unapproved,
+			Allow: policy.RisksOf(p.Test), Unapproved: p.Unapproved, WordRemedy: inSpec,
 			OnlyCopy: true, NoExec: true, Load: load.Config{From: "job"}, NoGuard: true},
 	}
 	progress.result.Warnings = fileWarnings(c)

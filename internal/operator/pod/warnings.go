@@ -2,21 +2,27 @@ package pod
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/operator/api"
 	"github.com/plimsoll/plimsoll/internal/session"
-	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/reports"
+	"github.com/plimsoll/plimsoll/scenarios"
 )
 
 // fileWarnings name what the scenario file says but may not mean. No report has them.
 func fileWarnings(c session.Config) (all []string) {
-	warn := func(text string) { all = append(all, strings.ReplaceAll(text, filepath.Dir(c.File)+"/", "")) }
-	_, _, _ = subject.Files{LookupEnv: c.LookupEnv, Warn: warn}.Read(c.File) // the session returns the mistakes
+	warn := func(p scenarios.Problem) {
+		p.File = filepath.Base(p.File)
+		all = append(all, p.String())
+	}
+	text, _ := os.ReadFile(c.File) // the session returns the mistakes
+	env := scenarios.Environment{Dir: filepath.Dir(c.File), LookupEnv: c.LookupEnv, Warn: warn}
+	_, _ = scenarios.Read(c.File, text, env)
 	return forStatus(all)
 }
 
@@ -38,11 +44,10 @@ func warningsOf(report reports.Run) (all []string) {
 	return append(all, report.Warnings...)
 }
 
-// forStatus words the warnings for a LoadTest, and keeps them small enough for an annotation of the Job.
+// forStatus keeps the warnings small enough for an annotation of the Job.
 func forStatus(warnings []string) (kept []string) {
 	const most, size = 20, 1000
 	for _, text := range warnings {
-		text = strings.ReplaceAll(text, "add --allow ", "add to spec.allow: ")
 		if text = api.Clip(text, size); len(kept) < most && !slices.Contains(kept, text) {
 			kept = append(kept, text)
 		}

@@ -21,6 +21,8 @@ type boundary struct {
 	// accepted are the hosts that a person has accepted with a yes.
 	accepted []string
 	outside  outsidePeers
+	// wordRemedy is that of Config.
+	wordRemedy func(fault.Remedy) string
 }
 
 // decideSharing returns the boundary of a copy whose settings name these dependencies. It changes nothing. noFence is
@@ -32,6 +34,7 @@ func (c connection) decideSharing(ctx context.Context, copy *copies.Copy, named 
 		list = first.Sharing.List
 	}
 	b := boundary{Sharing: allow.Decide(c.whyChanged(copy), named, list, c.Next.BringsWorkload()), copy: copy}
+	b.wordRemedy = c.WordRemedy
 	if !b.IsFenced() {
 		return b
 	}

@@ -96,13 +96,17 @@ func (b *boundary) remedy() fault.Remedy {
 // warnings returns what the result of a changed copy has to say about its connections.
 func (b *boundary) warnings() []string {
 	others := b.List.Missing(b.outside.tried)
+	word := b.wordRemedy
+	if word == nil {
+		word = func(r fault.Remedy) string { return r.Text }
+	}
 	switch {
 	case b.Reach == allow.AsDeployed, b.List.All, b.breach() != nil: // a breach is the error of the run
 	case b.IsFenced() && len(others) > 0:
-		return []string{triedToLeave(others) + b.remedy().Text}
+		return []string{triedToLeave(others) + word(b.remedy())}
 	case len(others) > 0:
 		return []string{"the copy also connected to " + peersText(others) + ", which you have not accepted. " +
-			"What it did there is real" + allow.Remedy("if it may do that,", allow.Names(others)).Text}
+			"What it did there is real" + word(allow.Remedy("if it may do that,", allow.Names(others)))}
 	case !b.IsFenced() && !b.outside.known:
 		return []string{"it is not known whether the copy connected to a host that you have not accepted. " +
 			"No sidecar has reported its connections, which takes --metrics sidecar and a running Pod"}
