@@ -183,7 +183,7 @@ func (f *Fit) checkAutoscalers(report reports.Run, measured *autoscaling.Measure
 	}
 	for _, found := range after.Findings {
 		old := slices.ContainsFunc(before, found.Same)
-		switch text := fmt.Sprintf("%s, %s: %s", found.Rule, found.Object, strings.TrimPrefix(found.Why, found.Object.String()+" ")); {
+		switch text := fmt.Sprintf("%s, %s: %s", found.Rule, found.Object, found.Why); {
 		case found.Severity == autoscaling.Info, found.Rule == autoscaling.RuntimeRule, found.Untested:
 		case found.Severity == autoscaling.Error && !old:
 			f.Refuse(AllowAutoscalers, "%s; %s", text, found.Fix)
