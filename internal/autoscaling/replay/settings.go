@@ -109,7 +109,10 @@ func (s Settings) Forecast() *Forecast {
 }
 
 // String is "2 to 20 Pods, CPU 60%, up by 4 Pods/15s or 100%/15s, down after 300s by 100%/15s".
-func (s Settings) String() string {
+func (s Settings) String() string { return strings.Join(s.parts("up", "down"), ", ") }
+
+// parts returns a text for each setting. up and down are the words for the directions of scaling.
+func (s Settings) parts(up, down string) []string {
 	parts := []string{fmt.Sprintf("%d to %d Pods", s.Min, s.Max)}
 	for _, m := range s.Metrics {
 		switch m.Kind {
@@ -130,19 +133,19 @@ func (s Settings) String() string {
 		}
 	}
 	if s.Behavior != nil {
-		parts = append(parts, rulesText("up", s.Behavior.Up), rulesText("down", s.Behavior.Down))
+		parts = append(parts, rulesText(up, s.Behavior.Up), rulesText(down, s.Behavior.Down))
 	}
-	return strings.Join(parts, ", ")
+	return parts
 }
 
 // changedFrom is like "CPU 75% (today: CPU 60%)". It leaves out the parts that stay, unless one side would be empty.
 func (s Settings) changedFrom(before Settings) string {
-	was, is := strings.Split(before.String(), ", "), strings.Split(s.String(), ", ")
+	was, is := before.parts("scale up", "scale down"), s.parts("scale up", "scale down")
 	stays := func(part string) bool { return slices.Contains(was, part) && slices.Contains(is, part) }
 	if gone, added := slices.DeleteFunc(slices.Clone(was), stays), slices.DeleteFunc(slices.Clone(is), stays); len(gone) > 0 && len(added) > 0 {
 		was, is = gone, added
 	}
-	return strings.NewReplacer("up ", "scale up ", "down ", "scale down ").Replace(strings.Join(is, ", and ") + " (today: " + strings.Join(was, ", ") + ")")
+	return strings.Join(is, ", and ") + " (today: " + strings.Join(was, ", ") + ")"
 }
 
 func rulesText(direction string, r autoscaling.ScalingRules) string {
