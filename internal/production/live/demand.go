@@ -3,7 +3,6 @@ package live
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
@@ -100,8 +99,7 @@ func (e *Evidence) howToTellPageCache() string {
 }
 
 // warningsOfPast say what the past leaves open about these values.
-func (e *Evidence) warningsOfPast(values trial.Settings) []string {
-	all := slices.Clone(e.gaps)
+func (e *Evidence) warningsOfPast(values trial.Settings) (all []string) {
 	for _, searched := range e.Goal.Limits {
 		l, past := searched.Limit, e.demands[searched.Limit]
 		warn := func(applies bool, warning string) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
@@ -59,7 +60,7 @@ func (e *Evidence) Review(t Tested) (r Review) {
 		}
 	}
 	if !e.Ignored && !t.Scaled {
-		r.Warnings = append(r.Warnings, e.warningsOfPast(t.Values)...)
+		r.Warnings = slices.Concat(r.Warnings, e.gaps, e.warningsOfPast(t.Values))
 	}
 	return r
 }

@@ -12,6 +12,8 @@ import (
 
 // Untested are the values that production gives without a test.
 type Untested struct {
+	// Gaps are the warnings about the history itself. If the history is unusable, they only say why.
+	Gaps []string
 	// Values are those of the limits of the goal.
 	Values []trial.ProposedValue
 	// Usage is what the requests follow.
@@ -78,7 +80,7 @@ func (e *Evidence) addUpperBounds() {
 // Untested applies the policy to the readings alone.
 func (e *Evidence) Untested() Untested {
 	e.addUpperBounds()
-	u := Untested{HopedRequests: map[string]int64{}}
+	u := Untested{Gaps: e.gaps, HopedRequests: map[string]int64{}}
 	for _, l := range e.Goal.Limits {
 		facts := e.policyFacts(l, nil)
 		facts.Untested = true

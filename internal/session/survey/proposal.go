@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
@@ -43,10 +42,11 @@ func (w workload) propose(ctx context.Context) (p trial.Proposal, past ranking.P
 	}
 	untested := evidence.Untested()
 	past = ranking.Past{Facts: slices.Concat(untested.Facts, w.history.Peaks), Throttled: w.history.Throttled}
-	p.WorthATest, p.Warnings = untested.WorthATest, untested.Warnings
+	p.WorthATest, p.Warnings = untested.WorthATest, slices.Concat(untested.Gaps, untested.Warnings)
 	if !evidence.KnowsUsage() {
-		p.Missing = w.howToGetEvidence(evidence)
-		p.Warnings = slices.DeleteFunc(p.Warnings, func(text string) bool { return strings.HasSuffix(text, p.Missing) })
+		if p.Missing = w.howToGetEvidence(evidence); p.Missing == w.history.Unusable { // the gaps would repeat it
+			p.Warnings = untested.Warnings
+		}
 		return p, past
 	}
 	p = w.withValues(p, untested, goal)
