@@ -167,12 +167,15 @@ func (l *log) end() error {
 	if l.calls > 0 && l.live == nil {
 		l.noteDoubts()
 	}
+	missing, lacksField := errors.AsType[missingField](l.problem)
 	switch {
 	case l.calls == 0 && l.problem == nil:
 		return noCallError{errors.New("it is empty")}
 	case l.calls == 0 && errors.As(l.problem, &notTextLine{}):
 		return l.problem
-	case l.calls == 0 && (l.traffic.pattern != nil || errors.As(l.problem, &missingField{})):
+	case l.calls == 0 && lacksField:
+		return noCallError{fmt.Errorf("no call can be read: %w", missing.withFields(l.problem))}
+	case l.calls == 0 && l.traffic.pattern != nil:
 		return noCallError{fmt.Errorf("no call can be read: %w", l.problem)}
 	case l.calls == 0:
 		return noCallError{fmt.Errorf("no call can be read: %w. Give an access log, a HAR file, an OpenAPI document or curl commands. "+
@@ -180,8 +183,7 @@ func (l *log) end() error {
 			l.problem, patternExample, l.sample())}
 	case l.problem != nil:
 		l.traffic.unreadable.total += l.unreadable
-		first, _, _ := strings.Cut(l.problem.Error(), ";") // a warning has no room for the list of fields
-		l.traffic.unreadable.name(fmt.Sprintf("%s (%s)", filepath.Base(l.traffic.file), first), 1)
+		l.traffic.unreadable.name(fmt.Sprintf("%s (%s)", filepath.Base(l.traffic.file), l.problem), 1)
 	}
 	return nil
 }

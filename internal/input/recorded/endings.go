@@ -1,6 +1,7 @@
 package recorded
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -109,9 +110,7 @@ func (m *mention) learnFrom(first *mention) {
 	if !strings.Contains(m.target, "?") {
 		m.target = first.target
 	}
-	if m.client == "" {
-		m.client = first.client
-	}
+	m.client = cmp.Or(m.client, first.client)
 	if first.role == byMonitor {
 		m.role = byMonitor
 	}

@@ -176,13 +176,23 @@ type missingField struct {
 }
 
 func (e missingField) Error() string {
-	names := lists.Map(e.fields[:min(len(e.fields), 40)], func(f field) string { return printable(f.name[:min(len(f.name), 60)]) })
-	what := partNames[e.part]
 	if e.given != "" {
-		return fmt.Sprintf("has no field %s; its fields are %s", e.given, strings.Join(names, ", "))
+		return "has no field " + e.given
 	}
-	return fmt.Sprintf("has no field that holds a %s; its fields are %s. Name it with --field %s=NAME, or describe the line with --pattern",
-		what+map[part]string{partPath: " such as /items", partMethod: " such as GET"}[e.part], cmp.Or(strings.Join(names, ", "), "none"), what)
+	example := map[part]string{partPath: " such as /items", partMethod: " such as GET"}[e.part]
+	return "has no field that holds a " + partNames[e.part] + example
+}
+
+// withFields returns err followed by the fields that the line has, for which a warning has no room.
+func (e missingField) withFields(err error) error {
+	names := lists.Map(e.fields[:min(len(e.fields), 40)], func(f field) string {
+		return printable(f.name[:min(len(f.name), 60)])
+	})
+	err = fmt.Errorf("%w; its fields are %s", err, cmp.Or(strings.Join(names, ", "), "none"))
+	if e.given != "" {
+		return err
+	}
+	return fmt.Errorf("%w. Name it with --field %s=NAME, or describe the line with --pattern", err, partNames[e.part])
 }
 
 func (l *log) readFields(m *mention, format string, depth int) error {

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"net/netip"
 	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // readParties finds who sent a request in the text before and after its target.
@@ -53,12 +55,9 @@ func looksLikeAgent(text string, needsVersion bool) bool {
 
 // unquotedAgent knows only the most frequent, as nothing says where another one begins.
 func unquotedAgent(text string) string {
-	for _, mark := range []string{"Mozilla/", "kube-probe/", "Prometheus/", "ELB-HealthChecker/", "GoogleHC/"} {
-		if strings.Contains(text, mark) {
-			return mark
-		}
-	}
-	return ""
+	marks := []string{"Mozilla/", "kube-probe/", "Prometheus/", "ELB-HealthChecker/", "GoogleHC/"}
+	found, _ := lists.Find(marks, func(mark string) bool { return strings.Contains(text, mark) })
+	return found
 }
 
 func isAddress(text string) bool {

@@ -59,6 +59,12 @@ const (
 	binaryBody    remark = "have a binary body, in which a secret can't be found: %s"
 )
 
+// leavingOut are the remarks on calls that are not sent.
+var leavingOut = []remark{
+	otherHosts, failed, noBodies, writesOff, upgraded, cached, notHTTP, bodyMissing, bodyUnknown, tooLarge, tooMany,
+	monitoring, ownCalls, actsLeftOut, attacksLeftOut,
+}
+
 // remarks count calls.
 type remarks map[remark]*counted
 
@@ -93,7 +99,7 @@ func (r remarks) join(other remarks) {
 
 // lines puts what is left out first, and the most frequent first.
 func (r remarks) lines(calls int64) []string {
-	kept := func(text remark) int { return -strings.Count(string(text), "are left out") }
+	kept := func(text remark) int { return -lists.Count(leavingOut, func(r remark) bool { return r == text }) }
 	var lines []string
 	for _, text := range slices.SortedFunc(maps.Keys(r), func(a, b remark) int {
 		return cmp.Or(cmp.Compare(kept(a), kept(b)), cmp.Compare(r[b].total, r[a].total), cmp.Compare(a, b))

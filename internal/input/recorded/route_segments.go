@@ -41,12 +41,8 @@ var (
 // IsWords is true for a segment or a parameter's name that a programmer may have written. Any other is taken
 // for a value, such as a token, and is written only to data files.
 func IsWords(text string) bool {
-	for _, part := range strings.FieldsFunc(text, isJoint) {
-		if !word.MatchString(part) || unspeakable.MatchString(part) {
-			return false
-		}
-	}
-	return true
+	isValue := func(part string) bool { return !word.MatchString(part) || unspeakable.MatchString(part) }
+	return !slices.ContainsFunc(strings.FieldsFunc(text, isJoint), isValue)
 }
 
 // IsStaticFile is true for a script, a style, an image or the like.

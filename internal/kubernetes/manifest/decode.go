@@ -18,7 +18,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/input"
 )
 
-// decode returns the value that kubectl would send. The lines for warn are those of the document.
+// decode returns the value that kubectl would send. warn gets each repeated key, with its line in the document.
 func (d *document) decode(warn func(line int, text string)) (any, error) {
 	text, isJSON, err := d.cutJSON()
 	if err == nil && !isJSON {
@@ -35,7 +35,7 @@ func (d *document) decode(warn func(line int, text string)) (any, error) {
 	var value any
 	twice, err := strictjson.UnmarshalStrict(text, &value, strictjson.DisallowDuplicateFields)
 	for _, e := range twice {
-		warn(1, e.Error()+lastCounts)
+		warn(1, e.Error())
 	}
 	if err == nil && input.IsTooDeep(value, input.MaxDepth) {
 		err = errTooDeep
@@ -101,7 +101,7 @@ func walk(n *nodes.Node, sizes map[*nodes.Node]int, warn func(line int, text str
 		return sizes[n.Alias]
 	}
 	for _, key := range repeated(n, "") {
-		warn(key.Line, fmt.Sprintf("the key %q is given twice", key.Value)+lastCounts)
+		warn(key.Line, fmt.Sprintf("the key %q is given twice", key.Value))
 	}
 	size := len(n.Value) + 2
 	for _, below := range n.Content {

@@ -74,7 +74,7 @@ func Single(text []byte) ([]byte, error) {
 	for _, d := range split("", text) {
 		for ; d != nil; d = d.rest {
 			var twice error
-			next, err := d.decode(func(line int, text string) { twice = lineError{line, strings.TrimSuffix(text, lastCounts)} })
+			next, err := d.decode(func(line int, text string) { twice = lineError{line, text} })
 			if next != nil && value != nil {
 				err = errors.New("a second document; only one is read")
 			}
@@ -112,7 +112,9 @@ func (s *Set) add(file string, text []byte) error {
 		for ; d != nil; d = d.rest {
 			number++
 			d.number = number
-			value, err := d.decode(func(line int, text string) { s.Warnings = append(s.Warnings, d.place(line)+": "+text) })
+			value, err := d.decode(func(line int, text string) {
+				s.Warnings = append(s.Warnings, d.place(line)+": "+text+lastCounts)
+			})
 			if err == nil {
 				err = s.addValue(d, value, "", "")
 			}

@@ -40,11 +40,11 @@ func (s Seen) Text(object string) string {
 		}
 	}
 	for _, why := range slices.Sorted(maps.Keys(counted)) {
-		what, reason := units.Count(len(counted[why]), "route"), why
+		reason := why
 		if len(counted[why]) > 1 {
-			reason = strings.NewReplacer("it was", "each was", "for it", "for each", "it ", "each ").Replace(why)
+			reason = "for each, " + why
 		}
-		leftOut(shareOf(counted[why]), what, reason)
+		leftOut(shareOf(counted[why]), units.Count(len(counted[why]), "route"), reason)
 	}
 	if s.unusual > 0 {
 		leftOut(s.unusual, "requests to tested routes", "their query or a value is unusual")

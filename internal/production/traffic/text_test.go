@@ -33,7 +33,7 @@ func TestEveryRouteIsListedOrCounted(t *testing.T) {
 	got := seen.Text("deploy/web") + "\n" + strings.Join(Listed(file.Traffic.Hits), "\n")
 	const want = `the test has the routes of 64% of the requests that deploy/web got in the last 1 h, by the logs
      12%  POST /s/{id} (not sent: only GET and HEAD are sent)
-    3.2%  2 routes (not sent: each was seen only a few times)
+    3.2%  2 routes (not sent: for each, it was seen only a few times)
     0.8%  requests to tested routes (not sent: their query or a value is unusual)
      20%  other requests (not sent: they failed in production)
    50%  GET /category/{name} (8 rows in plimsoll-recorded/web-category-name.csv)
