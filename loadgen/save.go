@@ -12,6 +12,7 @@ import (
 	"github.com/buger/jsonparser"
 	"golang.org/x/net/http/httpguts"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -34,9 +35,7 @@ const longestSaved = 1 << 20
 // compileSaves adds the names that the hit saves to the vocabulary of the later steps.
 func (h *hitKind) compileSaves(hit scenarios.Hit, n *vocabulary) error {
 	for _, saved := range hit.Save {
-		if !slices.Contains(n.saved, saved.Name) {
-			n.saved = append(n.saved, saved.Name)
-		}
+		n.saved = lists.AppendNew(n.saved, saved.Name)
 		s := saver{Saved: saved, column: slices.Index(n.saved, saved.Name), path: newJSONPath(saved.JSON)}
 		s.oneLine = hit.Name == LoginName
 		s.secret = s.oneLine || saved.Cookie != "" ||

@@ -1,6 +1,9 @@
 package scenarios
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // useCommand is the way out for whatever Plimsoll's own load generator does not offer.
 const useCommand = "run your own load tool with traffic.command (docs/load.md)"
@@ -29,12 +32,9 @@ func wayOut(word string) string {
 
 // asksForWebSocket reports whether the request has the header that opens a WebSocket.
 func (h Hit) asksForWebSocket() bool {
-	for _, header := range h.Headers {
-		if strings.EqualFold(header.Name, "Upgrade") && strings.EqualFold(header.Value.Reveal(), "websocket") {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(h.Headers, func(header Variable) bool {
+		return strings.EqualFold(header.Name, "Upgrade") && strings.EqualFold(header.Value.Reveal(), "websocket")
+	})
 }
 
 // Warnings returns what the user should know about the request before it is sent.

@@ -50,12 +50,8 @@ func (r *reader) checkSaved(all []Saved, data *Data) {
 	columns := data.columnIndex()
 	for i := range all {
 		s := &all[i]
-		given := 0
-		for _, source := range []*string{&s.JSON, &s.Header, &s.Cookie, &s.Form} {
-			if r.given(source) {
-				given++
-			}
-		}
+		sources := []any{&s.JSON, &s.Header, &s.Cookie, &s.Form}
+		given := lists.Count(sources, r.given)
 		if given > 1 || (given == 0 && !r.given(&s.Match)) {
 			r.problem(r.at(s), "%d of json, header, cookie and form are given; exactly one is needed", given)
 		}

@@ -3,6 +3,7 @@ package tuner
 import (
 	"slices"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -17,12 +18,9 @@ func (s *search) standardAgain() (step trial.Step, due bool) {
 	if s.together || !asked || last.Verdict.Culprit != nil || !last.SlowerThanStandard() {
 		return trial.Step{}, false
 	}
-	var measured int
-	for _, t := range s.trials {
-		if t.Step.MeasuresStandard() && t.Verdict.Judgement != trial.Inconclusive {
-			measured++
-		}
-	}
+	measured := lists.Count(s.trials, func(t trial.Trial) bool {
+		return t.Step.MeasuresStandard() && t.Verdict.Judgement != trial.Inconclusive
+	})
 	step = trial.Step{Purpose: trial.Begin, Settings: ampleSettings(s.goal), Scenario: s.goal.Tuning.Probe, Fresh: true}
 	step.Standard = trial.OpenStandard()
 	step.Reason = last.Verdict.Why + ": is it slower with generous limits too by now?"

@@ -37,12 +37,8 @@ func namesOtherAddress(dir string) bool {
 		}
 		options += " " + text
 	}
-	for _, m := range inspectorOption.FindAllStringSubmatch(plainOptions.Replace(options), -1) {
-		if m[1] != inspectorAddress.String() && m[1] != "9229" {
-			return true
-		}
-	}
-	return false
+	isElsewhere := func(m []string) bool { return m[1] != inspectorAddress.String() && m[1] != "9229" }
+	return slices.ContainsFunc(inspectorOption.FindAllStringSubmatch(plainOptions.Replace(options), -1), isElsewhere)
 }
 
 // isClusterPrimary reports whether the process has workers of node:cluster. It would pass the signal on to all of them,

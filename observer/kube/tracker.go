@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -306,12 +307,7 @@ func (c *container) unseen() int {
 	if c.baseEnded && due > 0 {
 		due--
 	}
-	shown := 0
-	for _, e := range c.ends {
-		if e.number < c.latest {
-			shown++
-		}
-	}
+	shown := lists.Count(c.ends, func(e *ended) bool { return e.number < c.latest })
 	return max(due-shown, len(c.ids)-len(c.ends)-1, 0)
 }
 

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload"
 )
 
@@ -126,12 +127,7 @@ type progress struct {
 func (s *state) now() (progress, <-chan struct{}) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	early := 0
-	for _, e := range s.exits {
-		if e.BeforeReady {
-			early++
-		}
-	}
+	early := lists.Count(s.exits, func(e workload.Exit) bool { return e.BeforeReady })
 	st := progress{ready: s.ready, crashLoop: early >= crashLoop, begun: s.started}
 	if !s.readyAt.IsZero() {
 		st.startup = s.readyAt.Sub(s.started)

@@ -65,12 +65,7 @@ func hierarchiesOf(dir string) (unified hierarchy, v1 map[string]hierarchy, err 
 }
 
 func hasV1(v1 map[string]hierarchy) bool {
-	for _, controller := range controllersV1 {
-		if v1[controller].root == "" {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(controllersV1[:], func(controller string) bool { return v1[controller].root == "" })
 }
 
 // runName has the process ID for people; the rest makes it unique.
