@@ -88,8 +88,10 @@ func firstLine(r Run) string {
 // commentNotes returns the sentences that follow the table, the most important first.
 func commentNotes(r Run) (notes []string) {
 	add := func(before, text string) {
-		if text != "" {
-			notes = append(notes, strings.Replace(before+firstWords(text, causeWords)+".", " ….", " …", 1))
+		if words := len(strings.Fields(text)); words > causeWords {
+			notes = append(notes, before+firstWords(text, causeWords))
+		} else if words > 0 {
+			notes = append(notes, before+firstWords(text, causeWords)+".")
 		}
 	}
 	first := func(matches func(baseline.Finding) bool) string {

@@ -101,9 +101,7 @@ func combinationNotes(k autoscaling.Combination) (all []string) {
 // control characters.
 func patchCommand(m autoscaling.Patch, file string) string {
 	target := strings.ToLower(m.Object.Kind) + " " + shell.Word(m.Object.Name)
-	if m.Object.Namespace != "" {
-		target += " -n " + shell.Word(m.Object.Namespace)
-	}
+	target += shell.Flag("n", m.Object.Namespace).String()
 	var command string
 	switch m.How {
 	case autoscaling.StrategicPatch:
@@ -115,7 +113,7 @@ func patchCommand(m autoscaling.Patch, file string) string {
 	case autoscaling.Delete:
 		command = "kubectl delete " + target
 	}
-	command += contextFlag(m.Context)
+	command += shell.Flag("context", m.Context).String()
 	if strings.ContainsFunc(command, printable.Unsafe) {
 		return ""
 	}
@@ -128,12 +126,4 @@ func WithCommand(m autoscaling.Patch) string {
 		return m.YAML
 	}
 	return "# " + patchCommand(m, "patch.yaml") + "\n" + m.YAML
-}
-
-// contextFlag begins with a space, and is empty if no context is known.
-func contextFlag(name string) string {
-	if name == "" {
-		return ""
-	}
-	return " --context " + shell.Word(name)
 }

@@ -162,7 +162,7 @@ func newPage(r Run) (page, error) {
 	for i, step := range p.Document.Next {
 		switch {
 		case step.Command == "" || r.Next != nil:
-		case strings.Contains(step.Command, " --to "): // the manifests are in another folder
+		case step.InCheckout:
 			p.Document.Next[i].Command += "   # give the path of report.json, which is beside this page"
 		default:
 			p.Document.Next[i].Command += "   # in the folder of this page"

@@ -99,7 +99,7 @@ func writeBackStep(r Run, text string) document.Step {
 	if folder == "" || folder == "-" {
 		folder = "."
 	}
-	return document.Step{Command: r.Saved.line("apply") + " --to " + shell.Word(folder), Text: text}
+	return document.Step{Command: r.Saved.line("apply") + " --to " + shell.Word(folder), Text: text, InCheckout: true}
 }
 
 // raisesAValue reports whether a search gives a container more than it has today.

@@ -119,7 +119,8 @@ func scanCommand(r ranking.Ranking) string {
 	for _, row := range append(services, rows...) { // Jobs come last, because a test repeats their work
 		kind := strings.ToLower(row.Kind)
 		if _, ok := kinds[kind]; ok {
-			return fmt.Sprintf("plimsoll check %s -n %s", shell.Word(kind+"/"+clean(row.Name)), shell.Word(clean(row.Namespace))) + contextFlag(clean(r.Reading.Context))
+			where := shell.Flag("n", clean(row.Namespace)).With("context", clean(r.Reading.Context))
+			return "plimsoll check " + shell.Word(kind+"/"+clean(row.Name)) + where.String()
 		}
 	}
 	return ""

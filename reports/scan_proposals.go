@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -118,11 +119,9 @@ func savedAndAdded(r ranking.Ranking) string {
 }
 
 func afterProposals(r ranking.Ranking) (steps []document.Step) {
-	where := " -A"
-	if r.Reading.Namespace != "" {
-		where = " -n " + shell.Word(clean(r.Reading.Namespace))
-	}
-	tune := "plimsoll tune" + where + " --max-time 2h" + contextFlag(clean(r.Reading.Context)) + r.Flags
+	where := cmp.Or(shell.Flag("n", clean(r.Reading.Namespace)).String(), " -A")
+	context := shell.Flag("context", clean(r.Reading.Context)).String()
+	tune := "plimsoll tune" + where + " --max-time 2h" + context + r.Flags
 	steps = command(tune, "load-tests copies, first where that is worth its time")
 	if r.Saved != "" && slices.ContainsFunc(r.Proposals, func(p trial.Proposal) bool { return len(p.Changed()) > 0 }) {
 		line := "plimsoll apply " + shell.Word(r.Saved) + " --to . --branch new-sizes --allow untested"

@@ -94,14 +94,12 @@ func autoscalerCommands(r Run) ([]string, error) {
 }
 
 // whereFlags lead kubectl to the workload's namespace and cluster. Each begins with a space.
-func whereFlags(r Run) (flags string) {
-	if r.File.Workload.Namespace != "" {
-		flags += " -n " + shell.Word(r.File.Workload.Namespace)
-	}
+func whereFlags(r Run) string {
+	flags := shell.Flag("n", r.File.Workload.Namespace)
 	if r.Origin != nil {
-		flags += contextFlag(r.Origin.Context)
+		flags = flags.With("context", r.Origin.Context)
 	}
-	return flags
+	return flags.String()
 }
 
 // BesidePatch names what Patch and HelmValues, which are for one object, leave out of the recommended set; empty: nothing.

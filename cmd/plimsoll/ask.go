@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/plimsoll/plimsoll/internal/session/subject"
+	"github.com/plimsoll/plimsoll/internal/allow"
 )
 
 // ask is a session.Ask.
@@ -29,7 +29,7 @@ var errNotConfirmed = errors.New("not confirmed; nothing was changed")
 
 func (a *app) prompt(ctx context.Context, question string) (string, error) {
 	if in, isFile := a.In.(*os.File); !isFile || !term.IsTerminal(int(in.Fd())) {
-		return "", subject.ErrNobodyToAsk
+		return "", allow.ErrNobodyToAsk
 	}
 	fmt.Fprint(a.Err, question)
 	return a.readAnswer(ctx)

@@ -19,9 +19,9 @@ import (
 )
 
 const (
-	imageHelp = "kubernetes: `image` for Plimsoll's own Pods, of the same version as this program " +
+	imageHelp = "`image` for Plimsoll's own Pods, of the same version as this program " +
 		"(default: on kind, one that Plimsoll loads; else the image that \"plimsoll image\" made, or the release image)"
-	podTemplateHelp = "kubernetes: `file` with a Pod manifest that adds pull secrets, tolerations, labels or resources to Plimsoll's own Pods"
+	podTemplateHelp = "`file` with a Pod manifest that adds pull secrets, tolerations, labels or resources to Plimsoll's own Pods"
 )
 
 // clusterOptions are the flags about a cluster that have another form than their field in cluster.Config.
@@ -33,26 +33,28 @@ type clusterOptions struct {
 // register binds the flags about a cluster to s.
 func (o *clusterOptions) register(f *pflag.FlagSet, s *session.Config) {
 	c := &s.Cluster
-	f.BoolVarP(&s.Yes, "yes", "y", false, "kubernetes: do not ask for confirmation")
-	f.StringVar(&o.dryRun, "dry-run", "", "kubernetes: print the changes that the run would begin with, and validate them on the API `server`; changes nothing")
-	f.BoolVar(&c.Live, "live", false, "kubernetes: test the workload itself, which may serve live traffic, instead of a copy")
+	f.BoolVarP(&s.Yes, "yes", "y", false, "do not ask for confirmation")
+	f.StringVar(&o.dryRun, "dry-run", "", "print the changes that the run would begin with, and validate them on the API `server`; changes nothing")
+	f.BoolVar(&c.Live, "live", false, "test the workload itself, which may serve live traffic, instead of a copy")
 	f.StringSliceVar(&c.Allow, "allow", nil, allow.Help())
 	f.StringVar(&c.Image, "image", "", imageHelp)
 	f.StringVar(&c.PodTemplate, "pod-template", "", podTemplateHelp)
-	f.StringVar(&c.Counters, "metrics", cluster.Auto, "kubernetes: `source` of CPU and memory metrics: sidecar, "+
+	f.StringVar(&c.Counters, "metrics", cluster.Auto, "`source` of CPU and memory metrics: sidecar, "+
 		"reader (a Pod that reads the kubelets), prometheus, proxy (nodes/proxy), or auto (the best available)")
-	f.BoolVar(&c.KubeletInsecureTLS, "kubelet-insecure-tls", false, "kubernetes: do not check the kubelets' certificates")
-	f.BoolVar(&c.Setup, "setup", false, "kubernetes: first create the ServiceAccounts and roles that --live and --metrics reader need; asks for confirmation")
-	f.BoolVar(&o.guard, "guard", true, "kubernetes: clean up even if Plimsoll is killed. The cluster deletes the copy; with --live, a small Pod restores the workload")
-	f.StringVar(&c.AbortWhen, "abort-when", "", "kubernetes: stop and clean up as soon as this `PromQL` alert expression returns a result; needs --prometheus-url")
-	f.StringToStringVar(&c.NodeSelector, "node-selector", nil, "kubernetes: test the copy on nodes with this `label=value`, such as node.kubernetes.io/instance-type=m7i.large; can be repeated")
+	f.BoolVar(&c.KubeletInsecureTLS, "kubelet-insecure-tls", false, "do not check the kubelets' certificates")
+	f.BoolVar(&c.Setup, "setup", false, "first create the ServiceAccounts and roles that --live and --metrics reader need; asks for confirmation")
+	f.BoolVar(&o.guard, "guard", true, "clean up even if Plimsoll is killed. The cluster deletes the copy; with --live, a small Pod restores the workload")
+	f.StringVar(&c.AbortWhen, "abort-when", "", "stop and clean up as soon as this `PromQL` alert expression returns a result; needs --prometheus-url")
+	f.StringToStringVar(&c.NodeSelector, "node-selector", nil, "test the copy on nodes with this `label=value`, such as node.kubernetes.io/instance-type=m7i.large; can be repeated")
 	registerHistory(f, s)
 	f.Lookup("prometheus-url").Usage += foundPrometheusHelp
 	f.BoolVar(&s.Learn, "learn", false,
-		"kubernetes: send the copy the GET requests that the live Pods get, although --yes skips your review of them")
+		"send the copy the GET requests that the live Pods get, although --yes skips your review of them")
 	f.BoolVar(&s.Uncompared, "ignore-production", false, "give the values of the test alone, also below what the live Pods have needed or a configured cache holds")
 	f.BoolVar(&o.exec, "exec", true,
-		"kubernetes: run cat in the live Pods, to read their memory peak from the kernel")
+		"run cat in the live Pods, to read their memory peak from the kernel")
+	listUnder(clusterFlags, f, "yes", "dry-run", "live", "image", "pod-template", "metrics", "kubelet-insecure-tls",
+		"setup", "guard", "abort-when", "node-selector", "learn", "exec")
 	registerLoadPlace(f, &c.Load)
 	registerRestore(f, c)
 	s.Prometheus.Services = kubernetes.Services(c.Kubectl)
@@ -67,19 +69,22 @@ func (o clusterOptions) complete(c *cluster.Config) error {
 }
 
 func registerLoadPlace(f *pflag.FlagSet, l *load.Config) {
-	f.StringVar(&l.From, "load-from", cluster.Auto, "kubernetes: `where` the load runs: job (in a Pod), here (on this machine), or auto. auto uses a Pod, unless Plimsoll itself runs in the cluster or a --live run has a traffic.url")
-	f.UintVar(&l.Agents, "agents", 0, "kubernetes: `number` of load generator Pods (default: as many as the rate needs)")
+	f.StringVar(&l.From, "load-from", cluster.Auto, "`where` the load runs: job (in a Pod), here (on this machine), or auto. auto uses a Pod, unless Plimsoll itself runs in the cluster or a --live run has a traffic.url")
+	f.UintVar(&l.Agents, "agents", 0, "`number` of load generator Pods (default: as many as the rate needs)")
+	listUnder(clusterFlags, f, "load-from", "agents")
 	registerLoadNamespace(f, l)
 }
 
 func registerLoadNamespace(f *pflag.FlagSet, l *load.Config) {
-	f.StringVar(&l.Namespace, "load-namespace", "", "kubernetes: `namespace` of the load generator Pods (default: the workload's namespace)")
+	f.StringVar(&l.Namespace, "load-namespace", "", "`namespace` of the load generator Pods (default: the workload's namespace)")
+	listUnder(clusterFlags, f, "load-namespace")
 }
 
 // registerRestore adds the flags that restore has too, kubectl's among them.
 func registerRestore(f *pflag.FlagSet, c *cluster.Config) {
 	f.DurationVar(&c.RestoreTimeout, "restore-timeout", cluster.DefaultRestoreTimeout,
-		"kubernetes: time limit for undoing a run's changes. A search also stops if the API server refuses all changes for this long")
+		"time limit for undoing a run's changes. A search also stops if the API server refuses all changes for this long")
+	listUnder(clusterFlags, f, "restore-timeout")
 	registerKubectl(f, c)
 }
 
@@ -119,11 +124,12 @@ func registerPrometheus(f *pflag.FlagSet, p *prometheus.Config) {
 }
 
 func registerCoexistence(f *pflag.FlagSet, c *cluster.Coexistence) {
-	f.StringVar(&c.Mode, "coexistence", cluster.CoexistAsIs, "autoscalers: autoscaler `settings` to test. as-is keeps yours, suggested temporarily applies the advice of plimsoll compat, and off skips the trial")
-	f.DurationVar(&c.Ramp, "coexistence-ramp", 0, "autoscalers: how long the load rises (default: long enough for the needed Pods to start)")
-	f.DurationVar(&c.Hold, "coexistence-hold", 0, "autoscalers: how long the load stays at its peak (default: 3 times --vpa-round, and enough time for the HPA to react)")
-	f.DurationVar(&c.Round, "vpa-round", time.Minute, "autoscalers: how often the VPA's updater acts (its --updater-interval)")
-	f.StringVar(&c.Hits, "hits-metric", "", "autoscalers: `name` of the custom metric for requests per second; with --coexistence suggested, the HPA scales on it")
+	f.StringVar(&c.Mode, "coexistence", cluster.CoexistAsIs, "autoscaler `settings` to test. as-is keeps yours, suggested temporarily applies the advice of plimsoll compat, and off skips the trial")
+	f.DurationVar(&c.Ramp, "coexistence-ramp", 0, "how long the load rises (default: long enough for the needed Pods to start)")
+	f.DurationVar(&c.Hold, "coexistence-hold", 0, "how long the load stays at its peak (default: 3 times --vpa-round, and enough time for the HPA to react)")
+	f.DurationVar(&c.Round, "vpa-round", time.Minute, "how often the VPA's updater acts (its --updater-interval)")
+	f.StringVar(&c.Hits, "hits-metric", "", "`name` of the custom metric for requests per second; with --coexistence suggested, the HPA scales on it")
+	listUnder(besideFlags, f, "coexistence", "coexistence-ramp", "coexistence-hold", "vpa-round", "hits-metric")
 }
 
 func connect(ctx context.Context, kubectl *genericclioptions.ConfigFlags) (*kubernetes.Client, error) {

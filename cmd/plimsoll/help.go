@@ -21,16 +21,14 @@ const (
 	besideFlags  = "Flags for the last trial in a cluster, with the workload's HPA, VPA or KEDA active"
 )
 
-// headingOf finds the heading by the first word of the description, and returns the rest as text.
-func headingOf(f *pflag.Flag) (heading, text string) {
-	if text, ok := strings.CutPrefix(f.Usage, "kubernetes: "); ok {
-		return clusterFlags, text
+// listUnder puts these flags under a heading of the help.
+func listUnder(heading string, f *pflag.FlagSet, names ...string) {
+	for _, name := range names {
+		_ = f.SetAnnotation(name, "heading", []string{heading}) // the tests show the help of each command
 	}
-	if text, ok := strings.CutPrefix(f.Usage, "autoscalers: "); ok {
-		return besideFlags, text
-	}
-	return ownFlags, f.Usage
 }
+
+func headingOf(f *pflag.Flag) string { return cmp.Or(cmp.Or(f.Annotations["heading"]...), ownFlags) }
 
 // helpWidth is the width if the output is no terminal.
 const helpWidth = 120
@@ -105,10 +103,8 @@ func (a *app) writeFlags(b *strings.Builder, c *cobra.Command) {
 	for _, heading := range []string{ownFlags, clusterFlags, besideFlags} {
 		flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
-			if in, text := headingOf(f); in == heading && kubectl.Lookup(f.Name) == nil && (all || slices.Contains(usual, f.Name)) {
-				shown := *f
-				shown.Usage = text
-				flags.AddFlag(&shown)
+			if headingOf(f) == heading && kubectl.Lookup(f.Name) == nil && (all || slices.Contains(usual, f.Name)) {
+				flags.AddFlag(f)
 			}
 		})
 		section(b, heading, flagUsages(flags, width))

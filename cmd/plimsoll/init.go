@@ -1,11 +1,10 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -25,11 +24,11 @@ import (
 
 func (a *app) initCommand() *cobra.Command {
 	var out, worker string
-	var stage pipeline.Options
+	stage := pipeline.Options{Commit: cmp.Or(stampedCommit(), commitIn(version()))}
 	var from recordedOptions
 	kubectl := kubernetes.Flags()
 	var job bool
-	config := session.Config{Cluster: cluster.Config{Kubectl: kubectl}}
+	config := session.Config{Cluster: cluster.Config{Kubectl: kubectl}, Version: version()}
 	c := &cobra.Command{
 		Use:   "init deploy/NAME | MANIFESTS | URL | -- COMMAND [ARGUMENT ...] | --ci github|gitlab [MANIFESTS] [-- BUILD]",
 		Short: "Write a scenario file for a workload, a command or a URL",
@@ -86,8 +85,12 @@ Recorded values go into plimsoll-recorded/, which Git ignores.`,
 			if err := stage.Validate(config); err != nil {
 				return err
 			}
+			config.Typed = a.typed
+			stage.Output = out
+			stage.Words = args
+			stage.Build = afterDash(c)
 			if stage.Weekly {
-				return a.initPipeline(c.Context(), stage, config, out, args, args)
+				return pipeline.Write(c.Context(), stage, config, a.Out, a.notice)
 			}
 			if job {
 				if c.ArgsLenAtDash() != 0 || stage.Host != "" || len(from.files) > 0 {
@@ -117,7 +120,7 @@ Recorded values go into plimsoll-recorded/, which Git ignores.`,
 				return a.initWorker(c.Context(), config, worker, c.ArgsLenAtDash() == 0, args, out)
 			}
 			if stage.Host != "" {
-				return a.initPipeline(c.Context(), stage, config, out, args, afterDash(c))
+				return pipeline.Write(c.Context(), stage, config, a.Out, a.notice)
 			}
 			if len(from.files) > 0 {
 				if len(args) == 0 && !config.Docker.Given() {
@@ -188,16 +191,10 @@ func checkHistory(c session.Config, object bool) error {
 
 // wayBack leads from the folder of a file to this one, as commands run in the folder of theirs; empty if it is the same.
 func wayBack(file string) string {
-	here, err := os.Getwd()
-	there, wrong := filepath.Abs(filepath.Dir(file))
-	if err != nil || wrong != nil || here == there || file == "-" {
-		return ""
+	if way := subject.RelativeTo(file, "."); way != "." {
+		return way
 	}
-	way, err := filepath.Rel(there, here)
-	if err != nil { // another drive of Windows
-		return here
-	}
-	return filepath.ToSlash(way)
+	return ""
 }
 
 // initText passes the URL, or the path of a probe, through clean.

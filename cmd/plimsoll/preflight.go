@@ -58,6 +58,7 @@ or a mistake in a file · 3 the cluster does not answer.`,
 	f.BoolVarP(&o.Yes, "yes", "y", false, "with --setup: do not ask for confirmation")
 	f.StringVar(&o.Image, "image", "", imageHelp)
 	f.StringVar(&o.PodTemplate, "pod-template", "", podTemplateHelp)
+	listUnder(clusterFlags, f, "image", "pod-template")
 	registerLoadPlace(f, &o.Load)
 	registerKubectl(f, &o.Config)
 	return c

@@ -1,11 +1,12 @@
 package main
 
-import "github.com/spf13/cobra"
+import (
+	"slices"
 
-// rare is the annotation of a flag that only docs/flags.md lists.
-const rare = "rare"
+	"github.com/spf13/cobra"
+)
 
-// rareFlags are those that hardly anybody needs, by command. Some are named by the message that calls for them.
+// rareFlags are those that hardly anybody needs, by command. Only docs/flags.md lists them.
 func rareFlags() map[string][]string {
 	history := []string{"prometheus-allow-partial", "request-histogram"}
 	trials := append([]string{"agents", "guard", "kubelet-insecure-tls", "listen", "restore-timeout"}, history...)
@@ -34,11 +35,7 @@ func idleFlags() map[string][]string {
 // hideFlags takes them out of the help and the completion. They keep working.
 func hideFlags(root *cobra.Command) {
 	for _, c := range append([]*cobra.Command{root}, root.Commands()...) {
-		for _, name := range rareFlags()[c.Name()] {
-			c.Flag(name).Hidden = true
-			c.Flag(name).Annotations = map[string][]string{rare: nil}
-		}
-		for _, name := range idleFlags()[c.Name()] {
+		for _, name := range slices.Concat(rareFlags()[c.Name()], idleFlags()[c.Name()]) {
 			c.Flag(name).Hidden = true
 		}
 	}

@@ -29,6 +29,7 @@ func TestReferenceOfFlags(t *testing.T) {
 	b.WriteString("\nCommands that use a cluster also take the flags of kubectl, which `plimsoll options` explains:\n")
 	kubectlFlags().VisitAll(func(f *pflag.Flag) { fmt.Fprintf(&b, "`%s`\n", spelled(f)) })
 	b.WriteString(settingsHead)
+	markRare(root)
 	root.PersistentFlags().VisitAll(func(f *pflag.Flag) {
 		key := "none"
 		if slices.Contains(settingsKeys(), f.Name) {
@@ -84,6 +85,7 @@ func sharedFlags(rows map[string][]string) string {
 func flagRows(commands []*cobra.Command) map[string][]string {
 	kubectl, takers := kubectlFlags(), map[string][]string{}
 	for _, c := range commands {
+		markRare(c)
 		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
 			if (!f.Hidden || isRare(f)) && kubectl.Lookup(f.Name) == nil {
 				takers[flagRow(f)] = append(takers[flagRow(f)], c.Name())
@@ -107,17 +109,29 @@ func flagRow(f *pflag.Flag) string {
 	if !slices.Contains([]string{"0", "0s", "false", "[]"}, cmp.Or(f.DefValue, "0")) {
 		text += " (default: " + f.DefValue + ")"
 	}
+	text = map[string]string{
+		clusterFlags: "Kubernetes: ", besideFlags: "[autoscaler trial](compat.md#a-trial-with-the-autoscalers): ",
+	}[headingOf(f)] + text
 	if isRare(f) {
 		text = "Rare: " + text
 	}
-	markdown := strings.NewReplacer("kubernetes: ", "Kubernetes: ", "autoscalers: ", "[autoscaler trial](compat.md#a-trial-with-the-autoscalers): ",
+	markdown := strings.NewReplacer(
 		"FORMAT to print, or FORMAT=FILE to save; can be repeated. Formats: ", "", "can be repeated", "repeatable",
 		"without a file: ", "without --file: ", "restricted features", "[restricted features](operator.md#permissions)",
 		"|", `\|`, "<", "&lt;", "*", `\*`, `\`, `\\`)
 	return fmt.Sprintf("|`%s`|%s|", strings.TrimSpace(spelled(f)+" "+value), markdown.Replace(text))
 }
 
+// markRare notes on each rare flag of c that it is rare.
+func markRare(c *cobra.Command) {
+	for _, name := range rareFlags()[c.Name()] {
+		marks := map[string][]string{"rare": nil}
+		maps.Copy(marks, c.Flag(name).Annotations)
+		c.Flag(name).Annotations = marks
+	}
+}
+
 func isRare(f *pflag.Flag) bool {
-	_, marked := f.Annotations[rare]
+	_, marked := f.Annotations["rare"]
 	return marked
 }

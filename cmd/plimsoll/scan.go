@@ -16,6 +16,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/session"
+	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/session/survey"
 	"github.com/plimsoll/plimsoll/internal/session/untested"
 	"github.com/plimsoll/plimsoll/internal/sizing/choices"
@@ -109,10 +110,8 @@ func (a *app) scan(ctx context.Context, o scanOptions) error {
 		o.FindsPrometheus = false
 	}
 	o.Choices = choices.Given{"memory-limit": o.MemoryLimit}
-	flags := o.Prometheus.Flags() + o.Choices.String()
-	if o.Scope.Selector != "" {
-		flags += " -l " + shell.Word(o.Scope.Selector)
-	}
+	flags := a.typed.Only(subject.PrometheusFlags...).String() + o.Choices.String() +
+		shell.Flag("l", o.Scope.Selector).String()
 	namespace, err := o.Cluster.Namespace()
 	if err != nil {
 		return err

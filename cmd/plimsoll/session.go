@@ -97,7 +97,7 @@ func (a *app) runSession(o *sessionOptions, c *session.Config, run func(event.Li
 		}
 		return err
 	}
-	a.runDir, result.Report.Saved.Cluster = result.Folder, c.Cluster.ContextFlags("")+c.Cluster.UserFlags()
+	a.runDir, result.Report.Saved.Cluster = result.Folder, c.Cluster.ContextFlags("")+a.typed.Only("as", "as-group").String()
 	result.Report.Saved.Typed = a.typed.Again()
 	result.Report.Saved.Resume = a.resumeLine
 	o.outputs.Annotate = result.File

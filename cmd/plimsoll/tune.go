@@ -41,7 +41,9 @@ With -n, -l or -A and no workload, it learns the traffic of each workload there,
 			if err := o.complete(&config.Config); err != nil {
 				return err
 			}
-			return a.tune(c.Context(), &o, &config)
+			return a.runSession(&o, &config.Config, func(listen event.Listener) (*session.Result, error) {
+				return session.Tune(c.Context(), config, a.ask, listen)
+			})
 		},
 	}
 	f := c.Flags()
@@ -94,10 +96,4 @@ func takeChoices(c *cobra.Command, config *session.Config) {
 			}
 		}
 	}
-}
-
-func (a *app) tune(ctx context.Context, o *sessionOptions, config *session.TuneConfig) error {
-	return a.runSession(o, &config.Config, func(listen event.Listener) (*session.Result, error) {
-		return session.Tune(ctx, *config, a.ask, listen)
-	})
 }

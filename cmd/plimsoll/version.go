@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"regexp"
 	"runtime"
 	"runtime/debug"
 
@@ -42,4 +43,25 @@ func version() string {
 		return info.Main.Version
 	}
 	return "development"
+}
+
+// stampedCommit is the commit that Go has noted in this program; empty if it has noted none.
+func stampedCommit() string {
+	if info, ok := debug.ReadBuildInfo(); ok {
+		for _, s := range info.Settings {
+			if s.Key == "vcs.revision" {
+				return s.Value
+			}
+		}
+	}
+	return ""
+}
+
+// commitIn is the commit at the end of a version that "git describe" or "go install" has made; empty if there is none.
+func commitIn(version string) string {
+	found := regexp.MustCompile(`(?:^|-g?)([0-9a-f]{7,})(?:[-+]dirty)?$`).FindStringSubmatch(version)
+	if found == nil {
+		return ""
+	}
+	return found[1]
 }

@@ -7,6 +7,7 @@ package session
 import (
 	"context"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/reports"
@@ -48,7 +49,7 @@ func (s *session) confirm(ctx context.Context) (err error) {
 	switch {
 	case s.Yes:
 	case s.ask == nil:
-		err = subject.ErrNobodyToAsk
+		err = allow.ErrNobodyToAsk
 	default:
 		if err = s.ask(ctx); err == nil {
 			err = s.Shown.CheckUnchanged()

@@ -55,7 +55,11 @@ func (d *Document) Warn(texts ...string) {
 }
 
 // Step is what to do next: a command and what it does, or advice without a command.
-type Step struct{ Command, Text string }
+type Step struct {
+	Command, Text string
+	// InCheckout is true if the command has to run in the folder of the manifests.
+	InCheckout bool
+}
 
 // Section is one part of the details.
 type Section struct {

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/observer/kube"
@@ -43,15 +42,6 @@ func (c Config) base() (address string, through http.RoundTripper) {
 		return "http://" + service, c.Services
 	}
 	return c.URL, nil
-}
-
-// Flags are for a printed command, each after a space. They are empty if the address or a header may hold a secret.
-func (c Config) Flags() string {
-	if strings.Contains(c.URL, "@") || len(c.Headers) > 0 {
-		return ""
-	}
-	return shell.Flag("prometheus-url", c.URL).With("prometheus-selector", c.Selector).
-		With("prometheus-token-file", c.TokenFile).With("prometheus-user-file", c.UserFile).String()
 }
 
 // Validate also reads the files. Every error is the user's.

@@ -110,7 +110,7 @@ func (in *interpreter) writesFile() bool { return in.Command == Init || in.Comma
 
 // readPipes reads each pipe among the names, because only its content tells what the pipe holds.
 func (in *interpreter) readPipes(names []string) error {
-	if stdin := slices.DeleteFunc(slices.Clone(names), isNotStdin); len(stdin) > 1 {
+	if lists.Count(names, input.IsStdin) > 1 {
 		return errors.New("standard input can hold the manifests or the scenario file, but not both; " +
 			"give the other as a file, or as <(COMMAND)")
 	}
@@ -126,9 +126,6 @@ func (in *interpreter) readPipes(names []string) error {
 	}
 	return nil
 }
-
-// isNotStdin reports whether name is anything but standard input.
-func isNotStdin(name string) bool { return !input.IsStdin(name) }
 
 // warnOfRepeats adds a notice if -f names several scenario files. Manifests and Compose files add up instead.
 func (in *interpreter) warnOfRepeats(files []*argument) {

@@ -3,7 +3,6 @@ package arguments
 import (
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -33,7 +32,7 @@ func (in *interpreter) isProgram(text string) bool {
 	if input.IsPipe(text) || isAbsentWorkload(text) {
 		return false
 	}
-	if _, err := os.Stat(text); err != nil { // the pipeline may run in another folder
+	if !input.Exists(text) { // the pipeline may run in another folder
 		return !strings.HasSuffix(text, "/") && !slices.Contains([]string{".yaml", ".yml"}, filepath.Ext(text))
 	}
 	a := &argument{text: text}
@@ -42,8 +41,7 @@ func (in *interpreter) isProgram(text string) bool {
 
 // isAbsentWorkload reports whether text is written like a workload, and neither like a script nor as an existing path.
 func isAbsentWorkload(text string) bool {
-	_, err := os.Stat(text)
-	return err != nil && isWorkloadName(text) && filepath.Ext(text) == ""
+	return !input.Exists(text) && isWorkloadName(text) && filepath.Ext(text) == ""
 }
 
 // takeForInit finds the workload among the arguments of init. Without manifests, a workload or --set-image, init reads

@@ -3,10 +3,10 @@ package arguments
 import (
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/fleet"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
@@ -64,8 +64,7 @@ func (s Scope) checkApplication(c subject.Config) error {
 func (s Scope) chooseFleet(file string, several *fleet.Config) (isFleet bool, _ error) {
 	named := lists.AppendNew([]string{file}, s.Arguments...)
 	named = slices.DeleteFunc(named, func(name string) bool { return name == "" })
-	_, noDefaultFile := os.Stat(subject.DefaultFile)
-	several.WholeNamespace = s.Tunes && s.Has("namespace") && len(named) == 0 && noDefaultFile != nil
+	several.WholeNamespace = s.Tunes && s.Has("namespace") && len(named) == 0 && !input.Exists(subject.DefaultFile)
 	isFleet = s.Folder != "" || s.Has("selector") || several.WholeNamespace || several.AllNamespaces
 	switch {
 	case !isFleet && several.Resume && !s.Tunes:

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/allow"
-	"github.com/plimsoll/plimsoll/internal/display/shell"
+	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/production/prometheus"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/counters"
@@ -42,6 +42,8 @@ type Config struct {
 	NodeSelector map[string]string
 	// Allow names what is refused otherwise: package allow has the words.
 	Allow []string
+	// WordRemedy words the remedy in a warning for a user who has no flags. It may be nil.
+	WordRemedy func(fault.Remedy) string
 	// Image is for the Pods that a run makes; empty: that of this version. PodTemplate is a file that changes these Pods.
 	Image, PodTemplate string
 	Load               load.Config
@@ -105,11 +107,6 @@ func oneOf(flag, given string, allowed ...string) error {
 // ContextFlags are those with which a printed command reaches this cluster and namespace. Each begins with a space.
 func (c Config) ContextFlags(namespace string) string {
 	return kubernetes.ContextOf(c.kubectl()).Flags(namespace)
-}
-
-// UserFlags are those with which a printed command acts as the same user. Each begins with a space.
-func (c Config) UserFlags() string {
-	return shell.Flag("as", *c.kubectl().Impersonate).With("as-group", *c.kubectl().ImpersonateGroup...).String()
 }
 
 // askedCounters is empty if the run may choose their source.

@@ -7,13 +7,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/display/printable"
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/production/traffic"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/learn"
-	"github.com/plimsoll/plimsoll/internal/session/subject"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -71,7 +71,7 @@ func (r *batch) confirm(ctx context.Context, ask session.Ask) error {
 	case !inCluster || r.each.Yes || r.each.Cluster.DryRun:
 		return nil
 	case ask == nil:
-		return subject.ErrNobodyToAsk
+		return allow.ErrNobodyToAsk
 	}
 	return ask(ctx)
 }

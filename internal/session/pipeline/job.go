@@ -13,6 +13,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/ci"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
@@ -150,7 +151,7 @@ func Comment(ctx context.Context) error {
 		text = cmp.Or(string(content), text)
 		file.Close()
 	}
-	return ci.Comment(ctx, os.LookupEnv, "", text, !exists(skippedFile))
+	return ci.Comment(ctx, os.LookupEnv, "", text, !input.Exists(skippedFile))
 }
 
 // weekly runs the commands in the variables VERIFY, SCAN and APPLY, whatever the one before has found. After a scan

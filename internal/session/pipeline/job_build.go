@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 )
 
@@ -73,7 +74,7 @@ func (j *Job) images(builds bool) (image, before string) {
 // buildIn fetches the submodules of a checkout, and builds it with a command that may be empty. The build gets none of
 // the test's secrets.
 func (j *Job) buildIn(ctx context.Context, folder, command, image string) error {
-	if exists(filepath.Join(folder, ".gitmodules")) && j.fetchSubmodules(ctx, folder) != nil {
+	if input.Exists(filepath.Join(folder, ".gitmodules")) && j.fetchSubmodules(ctx, folder) != nil {
 		j.Say("The submodules can't be fetched. For private ones, add the secret SUBMODULE_TOKEN, " +
 			"which may read them. If the pipeline does not name that secret, write it again with init --ci.")
 	}

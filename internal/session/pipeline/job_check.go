@@ -13,6 +13,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/ci"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/input"
 )
 
 // notMeasured is the exit code of a check that has no result.
@@ -114,7 +115,7 @@ func (j *Job) checkOnRunner(ctx context.Context, check []string, before string) 
 // useKubeconfig points KUBECONFIG at a temporary file with this text, and returns the function that removes the file.
 // Without a text, the runner has to have a kubeconfig already. secret is the name under which a user stores the text.
 func useKubeconfig(text, secret string) (remove func(), _ error) {
-	if text == "" && os.Getenv("KUBECONFIG") == "" && !exists(os.Getenv("HOME")+"/.kube/config") {
+	if text == "" && os.Getenv("KUBECONFIG") == "" && !input.Exists(os.Getenv("HOME")+"/.kube/config") {
 		return nil, fault.BadInput(fmt.Errorf("the job needs the secret %s, with a kubeconfig for the cluster", secret))
 	}
 	folder, err := os.MkdirTemp("", "plimsoll")

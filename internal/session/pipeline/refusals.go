@@ -12,6 +12,7 @@ import (
 
 	core "k8s.io/api/core/v1"
 
+	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
 	"github.com/plimsoll/plimsoll/internal/lists"
@@ -108,7 +109,7 @@ func (p *planner) refuseUnbuiltCode() error {
 
 // refuseMissingDockerfile returns an error if the job in kind has no way to build its image.
 func (p *planner) refuseMissingDockerfile() error {
-	if p.job.Image == "" || p.job.Build != "" || exists("Dockerfile") {
+	if p.job.Image == "" || p.job.Build != "" || input.Exists("Dockerfile") {
 		return nil
 	}
 	return errors.New("the job could never pass, because this folder has no Dockerfile; " +
@@ -134,7 +135,7 @@ func (p *planner) refuseFiles() error {
 				path)
 		}
 	}
-	if missing, found := lists.Find(p.Folders, func(folder string) bool { return !exists(folder) }); found {
+	if missing, found := lists.Find(p.Folders, func(folder string) bool { return !input.Exists(folder) }); found {
 		return fmt.Errorf("--paths: there is no folder %s; name folders of the repository, without wildcards", missing)
 	}
 	if assumed := p.scenario.guessed(p.job.Arguments); len(assumed) > 0 {

@@ -73,7 +73,7 @@ func (s scenario) guessed(arguments string) []string {
 // Without -f, the default scenario file wins, because it describes a service for the runner.
 func (p *planner) testsManifests() bool {
 	s, _ := p.findScenario() // a broken file has none
-	isSaved := len(s.CI.Manifests) > 0 && (p.File != "" || !exists(subject.DefaultFile))
+	isSaved := len(s.CI.Manifests) > 0 && (p.File != "" || !input.Exists(subject.DefaultFile))
 	return p.Release.Given() || p.Object != "" || isSaved
 }
 
@@ -113,8 +113,9 @@ func (p *planner) takeSavedArguments() error {
 	}
 	p.File = s.path
 	next := &p.Release
-	if saved := lists.Map(s.CI.Manifests, s.fromHere); isSubset(next.Manifests, saved) {
-		next.Manifests = saved
+	manifests := lists.Map(s.CI.Manifests, s.fromHere)
+	if !slices.ContainsFunc(next.Manifests, func(given string) bool { return !isAmong(given, manifests) }) {
+		next.Manifests = manifests
 	}
 	saved, err := subject.ReadSavedFlags(s.path, s.CI.Flags, p.Kind)
 	p.otherFlags = saved.Without("values", "set", "set-string", "release", "set-image", "allow", "image")
@@ -130,11 +131,6 @@ func (p *planner) takeSavedArguments() error {
 		p.Cluster.Allow = allow.FromStored(strings.Split(strings.Join(saved.Values("allow"), ","), ","))
 	}
 	return err
-}
-
-// isSubset reports whether all has each of the paths.
-func isSubset(paths, all []string) bool {
-	return !slices.ContainsFunc(paths, func(path string) bool { return !isAmong(path, all) })
 }
 
 func isAmong(path string, all []string) bool {
@@ -154,13 +150,13 @@ func (p *planner) secrets(flags shell.Options) ([]string, error) {
 
 // reads returns the files and folders that the scenario file names.
 func (s scenario) reads() []string {
-	isWorkload := func(value string) bool { return !exists(value) }
+	isWorkload := func(value string) bool { return !input.Exists(value) }
 	return append(slices.DeleteFunc(lists.Map(s.Workload.With, s.fromHere), isWorkload), s.files...)
 }
 
 // inputs returns the files and folders that the arguments of the test name.
 func (p *planner) inputs() []string {
-	with := slices.DeleteFunc(slices.Clone(p.Release.With), func(value string) bool { return !exists(value) })
+	with := slices.DeleteFunc(slices.Clone(p.Release.With), func(value string) bool { return !input.Exists(value) })
 	all := slices.Concat(p.Release.Manifests, p.Release.Values, with)
 	for _, o := range p.otherFlags {
 		if subject.NamesFile(o) {
@@ -168,9 +164,4 @@ func (p *planner) inputs() []string {
 		}
 	}
 	return lists.Map(all, func(path string) string { return filepath.ToSlash(filepath.Clean(path)) })
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
 }

@@ -38,7 +38,7 @@ func (j *Job) canSkip() bool {
 	}
 	text, _ := input.ReadBytes(j.File, nil, input.MaxScenarioFile) // it may not exist yet
 	folders := s.CI.Paths
-	if slices.ContainsFunc(folders, func(folder string) bool { return !exists(folder) }) {
+	if slices.ContainsFunc(folders, func(folder string) bool { return !input.Exists(folder) }) {
 		folders = nil
 	}
 	inputs := slices.Concat([]string{j.File}, j.Inputs, s.reads(), folders)

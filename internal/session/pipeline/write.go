@@ -15,6 +15,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/ci"
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/image"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
@@ -60,7 +61,7 @@ func Write(ctx context.Context, o Options, c subject.Config, out io.Writer, say 
 		_, c.File, _ = subject.ChooseDocker("", c.Docker.Files)
 	}
 	p := &planner{Options: o, Config: c, job: ci.Pipeline{Host: o.Host, From: o.InstallFrom, Version: c.Version}}
-	p.job.HasSubmodules = exists(".gitmodules")
+	p.job.HasSubmodules = input.Exists(".gitmodules")
 	switch {
 	case o.Weekly:
 		err = fault.BadInput(p.planWeekly())
@@ -90,18 +91,15 @@ func Write(ctx context.Context, o Options, c subject.Config, out io.Writer, say 
 
 // planWeekly plans the pipeline that verifies, scans and opens a pull request.
 func (p *planner) planWeekly() error {
-	flags := p.Prometheus.Flags()
+	flags := p.Typed.Only(append([]string{"context"}, subject.PrometheusFlags...)...)
 	switch {
 	case p.Host == "" || len(p.Words) > 0:
 		return errors.New("--weekly needs --ci, and takes no workload and no command")
-	case p.Prometheus.URL != "" && flags == "":
+	case slices.ContainsFunc(flags, func(o shell.Option) bool { return o.Variable != "" }):
 		return errors.New("--weekly writes no password and no header into a file; add them there as secrets")
-	case p.Prometheus.Partial:
-		flags += " --prometheus-allow-partial"
 	}
 	p.job.Test = ci.Test{Mode: ci.Weekly, Namespace: *p.Cluster.Kubectl.Namespace}
-	p.job.Arguments = cmp.Or(shell.Flag("n", p.job.Namespace).String(), " -A") +
-		shell.Flag("context", *p.Cluster.Kubectl.Context).String() + flags
+	p.job.Arguments = cmp.Or(shell.Flag("n", p.job.Namespace).String(), " -A") + flags.String()
 	return p.Prometheus.Validate()
 }
 

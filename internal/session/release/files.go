@@ -35,10 +35,7 @@ func (c Config) checkHelmFlags() error {
 }
 
 // isChart reports whether path is the folder of a Helm chart, or its Chart.yaml.
-func isChart(path string) bool {
-	_, err := os.Stat(filepath.Join(folderOf(path), "Chart.yaml"))
-	return err == nil
-}
+func isChart(path string) bool { return render.Exists(filepath.Join(folderOf(path), "Chart.yaml")) }
 
 // folderOf returns the folder of an overlay or a chart that the user has named by its file, and else path.
 func folderOf(path string) string {

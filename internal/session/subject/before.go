@@ -105,7 +105,7 @@ func inCheckout(checkout, path string) string {
 		path, _ = filepath.Rel(here, path) // both are absolute
 	}
 	there := filepath.Join(checkout, path)
-	if _, err := os.Stat(there); err != nil || checkout == "" {
+	if !input.Exists(there) || checkout == "" {
 		return ""
 	}
 	return there

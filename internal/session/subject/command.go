@@ -48,6 +48,16 @@ func (l CommandLine) Bind() string {
 	return l.with(flags) + " --bind"
 }
 
+// Only returns the typed flags that have one of these names, with a variable in place of each secret.
+func (l CommandLine) Only(names ...string) shell.Options {
+	isOther := func(o shell.Option) bool { return !slices.Contains(names, o.Name) }
+	return lists.Map(slices.DeleteFunc(slices.Clone(l.Flags), isOther), withoutSecret)
+}
+
+// PrometheusFlags are the names of the flags that say how to read a Prometheus.
+var PrometheusFlags = strings.Fields("prometheus-url prometheus-header prometheus-selector prometheus-allow-partial " +
+	"prometheus-token-file prometheus-user-file")
+
 // with returns the command and its arguments for a shell, followed by these flags.
 func (l CommandLine) with(flags shell.Options) string {
 	words := append([]string{"plimsoll", l.Command}, lists.Map(l.Arguments, shell.Word)...)

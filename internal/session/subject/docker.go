@@ -13,13 +13,11 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload/container"
 	"github.com/plimsoll/plimsoll/internal/workload/container/compose"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
-
-// ImageScheme begins an argument that names an image.
-const ImageScheme = "docker://"
 
 // Docker names what to test in a container engine, as Config.Object does in a cluster.
 type Docker struct {
@@ -36,7 +34,7 @@ type Docker struct {
 
 // ParseDocker returns false unless arg is docker://IMAGE or a Compose file.
 func ParseDocker(arg string) (Docker, bool) {
-	if image, is := strings.CutPrefix(arg, ImageScheme); is {
+	if image, is := strings.CutPrefix(arg, "docker://"); is {
 		return Docker{Image: image}, true
 	}
 	return Docker{Compose: arg}, compose.IsFile(arg)
@@ -113,12 +111,9 @@ func InitDocker(ctx context.Context, c Config, path string, rate float64, say fu
 			return nil, fmt.Errorf("%w%s", err, unseen)
 		}
 	}
-	for _, paths := range [][]string{w.Compose, w.Empty} {
-		for i, file := range paths {
-			way, _ := filepath.Rel(absolute(filepath.Dir(path)), absolute(file)) // there is none to another drive of Windows
-			paths[i] = filepath.ToSlash(cmp.Or(way, absolute(file)))
-		}
-	}
+	fromFile := func(file string) string { return RelativeTo(path, file) }
+	w.Compose = lists.Map(w.Compose, fromFile)
+	w.Empty = lists.Map(w.Empty, fromFile)
 	g := scenarios.Guess{Path: "/", Rate: cmp.Or(rate, scenarios.PodRate), SLOs: c.SLOs}
 	if len(g.SLOs) == 0 {
 		g.SLOs = scenarios.GuessedSLOs()

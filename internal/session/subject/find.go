@@ -130,7 +130,7 @@ func (r *Reader) makeFile(ctx context.Context, path string, rate float64) ([]byt
 		learn.UsePaths(&w, &g, c.Paths)
 	}
 	if w.Port == 0 {
-		return nil, fault.Untestable(noPort(c.Object+c.Cluster.ContextFlags(w.Namespace), path, g.Worker))
+		return nil, fault.Untestable(noPort(c.Object, c.Cluster.ContextFlags(w.Namespace), path, g.Worker))
 	}
 	if c.asksForPeak() {
 		if rate, w.Replicas, err = r.readPeak(ctx, w); err != nil {
@@ -163,16 +163,15 @@ func (r *Reader) makeFile(ctx context.Context, path string, rate float64) ([]byt
 }
 
 // noPort says what to do about an object that no request can reach.
-func noPort(object, path string, g scenarios.WorkerGuess) error {
+func noPort(object, flags, path string, g scenarios.WorkerGuess) error {
 	kinds := ""
 	if g.Kind == "" {
 		kinds = "\n     KIND is one of " + strings.Join(scenarios.WorkerKinds(), ", ")
 	}
-	name, _, _ := strings.Cut(object, " ")
 	return fault.BadInput(fmt.Errorf(`%[5]s has no port that requests could go to. If it reads a queue:
   1. plimsoll init %[1]s --worker %[3]s -o %[2]s%[4]s
   2. In that file, replace each CHANGE_ME and set the rate. It gives the copy a broker of its own
   3. Run this command again
 If it serves requests, "plimsoll init %[1]s -o %[2]s" writes a file in which you can set the port`,
-		object, path, cmp.Or(g.Kind, "KIND"), kinds, name))
+		object+flags, path, cmp.Or(g.Kind, "KIND"), kinds, object))
 }

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/session/event"
 	"github.com/plimsoll/plimsoll/internal/session/learn"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -33,7 +34,7 @@ func (r *Reader) learner() learn.Learner {
 // promptIfPossible asks the user a question. If there is nobody to ask, asked is false, which is not an error.
 func (r *Reader) promptIfPossible(ctx context.Context, question string) (answer string, asked bool, err error) {
 	answer, err = r.prompt(ctx, question)
-	if errors.Is(err, ErrNobodyToAsk) {
+	if errors.Is(err, allow.ErrNobodyToAsk) {
 		return "", false, nil
 	}
 	return answer, true, err

@@ -69,15 +69,17 @@ func (r *Reader) ForPullRequest(err error, path string) error {
 	if err == nil || r.PullRequest == (PullRequest{}) || fault.KindOf(err) == fault.Restore {
 		return err
 	}
+	namesHosts := false
 	text := fault.MessageWith(err, func(remedy fault.Remedy) string {
 		hosts := allow.NewList(nil, strings.Split(remedy.Value, ",")).Hosts
 		if len(hosts) == 0 {
 			return remedy.Text
 		}
+		namesHosts = true
 		return r.waysToAccept(hosts, path)
 	})
 	switch {
-	case text == fault.Message(err):
+	case !namesHosts:
 		return err
 	case fault.KindOf(err) == fault.Input:
 		return fault.BadInput(errors.New(text))

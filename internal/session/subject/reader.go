@@ -18,9 +18,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/session/survey"
 )
 
-// ErrNobodyToAsk is the answer if a plan needs agreement, and nobody can give it.
-var ErrNobodyToAsk = allow.ErrNobodyToAsk
-
 // Reader reads the subject of one call of a command, and keeps what it has found out on the way.
 type Reader struct {
 	Config
@@ -59,10 +56,10 @@ func (r *Reader) WithoutSecrets(listen event.Listener) event.Listener {
 // prompt returns the user's answer to a question, or ErrNobodyToAsk in an unattended run.
 func (r *Reader) prompt(ctx context.Context, question string) (string, error) {
 	if r.Yes || r.Prompt == nil {
-		return "", ErrNobodyToAsk
+		return "", allow.ErrNobodyToAsk
 	}
 	answer, err := r.Prompt(ctx, question)
-	r.Declined = err != nil && !errors.Is(err, ErrNobodyToAsk)
+	r.Declined = err != nil && !errors.Is(err, allow.ErrNobodyToAsk)
 	return answer, err
 }
 

@@ -25,12 +25,11 @@ import (
 var (
 	releaseFlags = []string{"values", "set", "set-string", "release", "set-image"}
 	testFlags    = []string{"allow", "agents", "ignore-production", "max-time", "fail-on"}
-	// loadFlags are saved only if they change the traffic of a file that exists already.
-	loadFlags = []string{"path", "rate", "slo"}
+	// loadFlags are saved only if they change the load of a file that exists already.
+	loadFlags = []string{"path", "rate", "slo", "max-duration"}
 	// clusterFlags fit only the user's own cluster, so a job in kind leaves them out.
-	clusterFlags = strings.Fields("image pod-template node-selector load-from load-namespace metrics " +
-		"kubelet-insecure-tls clone-volumes exec abort-when prometheus-url prometheus-header prometheus-selector " +
-		"prometheus-allow-partial prometheus-token-file prometheus-user-file")
+	clusterFlags = slices.Concat(PrometheusFlags, strings.Fields("image pod-template node-selector load-from "+
+		"load-namespace metrics kubelet-insecure-tls clone-volumes exec abort-when"))
 )
 
 // NamesFile reports whether the value of a saved flag is a path.
@@ -59,7 +58,7 @@ func (c Config) savedFlags(path string, withLoad bool) (words []string) {
 		case o.Variable != "":
 			o.Value += "env:" + o.Variable
 		case NamesFile(o):
-			o.Value = relativeTo(path, o.Value)
+			o.Value = RelativeTo(path, o.Value)
 		case o.Name == "set-image": // the job tags the image with its commit
 			o.Value = deployed.WithoutTag(o.Value)
 		case o.Name == "prometheus-url":
@@ -127,7 +126,7 @@ func (c Config) addArguments(path string, w *scenarios.Workload, ci *scenarios.C
 		w.HeaderFrom = lists.Map(headers, HeaderSource.inFile)
 	}
 	if !slices.ContainsFunc(c.Release.Manifests, input.IsPipe) {
-		ci.Manifests = lists.Map(c.Release.Manifests, func(file string) string { return relativeTo(path, file) })
+		ci.Manifests = lists.Map(c.Release.Manifests, func(file string) string { return RelativeTo(path, file) })
 		ci.Flags = c.savedFlags(path, withLoad)
 	}
 }
@@ -143,7 +142,7 @@ func (r *Reader) updateArguments(s *Subject) {
 	rate, slos, _ := r.parseLoadFlags() // Read has reported a mistake
 	flagged := Subject{File: s.File}
 	changesLoad := r.overrideTraffic(&flagged, rate, slos) == nil && len(flagged.Text) > 0
-	r.addArguments(s.Path, &now.Workload, &now.CI, changesLoad || r.Rate == ProductionRate)
+	r.addArguments(s.Path, &now.Workload, &now.CI, changesLoad || r.Rate == ProductionRate || r.MaxDuration != 0)
 	isSame := slices.Equal(was.Workload.With, now.Workload.With) &&
 		slices.Equal(was.Workload.HeaderFrom, now.Workload.HeaderFrom) && slices.Equal(was.CI.Flags, now.CI.Flags)
 	if isSame || input.IsPipe(s.Path) || exec.Command("git", "ls-files", "--error-unmatch", "--", s.Path).Run() == nil {
@@ -205,7 +204,7 @@ func WithForFile(path string, values []string) []string {
 		if err != nil || (info.IsDir() && !strings.Contains(value, "/")) { // a folder may be named like a workload
 			return value
 		}
-		relative := relativeTo(path, value)
+		relative := RelativeTo(path, value)
 		if info.IsDir() && !strings.Contains(relative, "/") {
 			relative += "/"
 		}
@@ -213,13 +212,11 @@ func WithForFile(path string, values []string) []string {
 	})
 }
 
-// relativeTo returns the path that leads from the folder of the scenario file at path to another file.
-func relativeTo(path, file string) string {
-	from, err := filepath.Abs(filepath.Dir(path))
-	to, wrong := filepath.Abs(file)
-	relative, apart := filepath.Rel(from, to)
-	if cmp.Or(err, wrong, apart) != nil { // as on another drive of Windows
-		return file
+// RelativeTo returns the path that leads from the folder of the scenario file at path to another file.
+func RelativeTo(path, file string) string {
+	relative, err := filepath.Rel(absolute(filepath.Dir(path)), absolute(file))
+	if err != nil { // as on another drive of Windows
+		relative = absolute(file)
 	}
 	return filepath.ToSlash(relative)
 }

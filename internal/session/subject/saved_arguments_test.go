@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -106,6 +107,17 @@ func TestARateIsSavedIfItChangesTheFile(t *testing.T) {
 		if err != nil || slices.Contains(s.File.CI.Flags, "--rate="+rate) != isSaved {
 			t.Errorf("--rate %s: %v, and the flags are %q", rate, err, s.File.CI.Flags)
 		}
+	}
+}
+
+func TestTheDurationOfAJobIsSavedInAnExistingFile(t *testing.T) {
+	r := testWithFlags(t)
+	r.MaxDuration = time.Minute
+	r.Typed.Flags = typed("max-duration=1m")
+	s := Subject{Path: "api.plimsoll.yaml", Text: generatedFile(scenarios.Workload{}, scenarios.CI{})}
+	s.File, _ = r.Files().Parse(s.Path, s.Text)
+	if r.updateArguments(&s); !slices.Contains(s.File.CI.Flags, "--max-duration=1m") {
+		t.Errorf("the flags are %q", s.File.CI.Flags)
 	}
 }
 

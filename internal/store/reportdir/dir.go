@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/store/runlog"
 )
 
@@ -90,7 +91,7 @@ func (d Dir) pathsOf(file string) []string {
 	var found []string
 	for _, e := range slices.Backward(entries) {
 		path := filepath.Join(string(d), e.Name(), file)
-		if e.IsDir() && e.Name() != latestName && exists(path) {
+		if e.IsDir() && e.Name() != latestName && input.Exists(path) {
 			found = append(found, path)
 		}
 	}
@@ -125,7 +126,7 @@ func (d Dir) latestFolder() string {
 	if name, err := os.ReadFile(latest); err == nil { // no link, but a file with the name
 		return filepath.Join(string(d), strings.TrimSpace(string(name)))
 	}
-	if !exists(latest) {
+	if !input.Exists(latest) {
 		return string(d)
 	}
 	return latest
@@ -138,11 +139,11 @@ func (d Dir) isLatest(folder string) bool {
 }
 
 func (d Dir) latest(file string, fits func(path string) bool, say func(string)) (string, error) {
-	if path := filepath.Join(d.latestFolder(), file); exists(path) && fits(path) {
+	if path := filepath.Join(d.latestFolder(), file); input.Exists(path) && fits(path) {
 		return path, nil
 	}
 	all := d.pathsOf(file)
-	if top := filepath.Join(string(d), file); exists(top) {
+	if top := filepath.Join(string(d), file); input.Exists(top) {
 		all = append(all, top)
 	}
 	if i := slices.IndexFunc(all, fits); i >= 0 {

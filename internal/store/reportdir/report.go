@@ -42,7 +42,7 @@ func IsSearch(c runlog.Command) bool { return c == runlog.Tune || c == runlog.En
 
 // fileIn is the file of that name if path is a folder that has it; else path.
 func fileIn(path, name string) string {
-	if file := filepath.Join(path, name); exists(file) {
+	if file := filepath.Join(path, name); input.Exists(file) {
 		return file
 	}
 	return path

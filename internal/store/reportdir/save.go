@@ -45,7 +45,7 @@ func (d Dir) Save(folder string, run reports.Run) error {
 	}
 	if stored := filepath.Join(folder, ReportName); holdsMore(stored, run.RunID, files[ReportName]) != "" {
 		n := 1
-		for exists(numbered(stored, n)) {
+		for input.Exists(numbered(stored, n)) {
 			n++
 		}
 		if err := copyFile(stored, numbered(stored, n)); err != nil {
@@ -69,7 +69,7 @@ func SaveAgain(folder string, run reports.Run, say func(string)) error {
 	stored := filepath.Join(folder, ReportName)
 	if more := holdsMore(stored, run.RunID, files[ReportName]); more != "" {
 		say(fmt.Sprintf("%s stays as it is: %s. -o json=FILE and -o html=FILE write new reports", stored, more))
-		if delete(files, ReportName); exists(filepath.Join(folder, PageName)) {
+		if delete(files, ReportName); input.Exists(filepath.Join(folder, PageName)) {
 			return nil
 		}
 		return files.write(folder)

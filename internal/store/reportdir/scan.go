@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 	"github.com/plimsoll/plimsoll/reports"
 )
@@ -24,7 +25,7 @@ const scansName = "scan"
 // ForgetLatestScan is for the start of a scan. If that one fails, apply must not find an older one under "latest".
 func (d Dir) ForgetLatestScan() error {
 	latest := filepath.Join(string(d), scansName, latestName)
-	if err := os.Remove(latest); err != nil && exists(latest) {
+	if err := os.Remove(latest); err != nil && input.Exists(latest) {
 		return fmt.Errorf("%s is still an older scan: %w", latest, err)
 	}
 	return nil
@@ -32,7 +33,7 @@ func (d Dir) ForgetLatestScan() error {
 
 // LatestScan is its folder; empty if there is none.
 func (d Dir) LatestScan() string {
-	if latest := filepath.Join(string(d), scansName, latestName); exists(latest) {
+	if latest := filepath.Join(string(d), scansName, latestName); input.Exists(latest) {
 		return latest
 	}
 	return ""
@@ -41,7 +42,7 @@ func (d Dir) LatestScan() string {
 // CheckLatestScan fails if path stands for the latest scan, and that has saved nothing.
 func CheckLatestScan(path string) error {
 	folder := strings.TrimSuffix(filepath.ToSlash(filepath.Clean(path)), "/"+ScanName)
-	if !strings.HasSuffix(folder, "/"+scansName+"/"+latestName) || exists(folder) {
+	if !strings.HasSuffix(folder, "/"+scansName+"/"+latestName) || input.Exists(folder) {
 		return nil
 	}
 	return fault.BadInput(fmt.Errorf(`%s does not exist: the last scan failed, or had no values; scan again`, path))

@@ -85,7 +85,7 @@ func (d Dir) keepTop() error {
 		}
 		began := d.folderAt(started)
 		folder := began
-		for n := 2; exists(filepath.Join(folder, file)); n++ {
+		for n := 2; input.Exists(filepath.Join(folder, file)); n++ {
 			folder = fmt.Sprintf("%s-%d", began, n)
 		}
 		if err := errors.Join(os.MkdirAll(folder, 0o755), copyFile(top, filepath.Join(folder, file))); err != nil {
@@ -93,9 +93,4 @@ func (d Dir) keepTop() error {
 		}
 	}
 	return nil
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/prometheus/procfs"
 
+	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -26,9 +27,9 @@ func ThisMachine() trial.Machine {
 		m.CPU = cpuModel(text)
 	}
 	switch {
-	case exists("/sys/fs/cgroup/cgroup.controllers"):
+	case input.Exists("/sys/fs/cgroup/cgroup.controllers"):
 		m.Cgroup = 2
-	case exists("/sys/fs/cgroup/memory"):
+	case input.Exists("/sys/fs/cgroup/memory"):
 		m.Cgroup = 1
 	}
 	return m
@@ -56,9 +57,4 @@ func procField(text []byte, name string) string {
 		}
 	}
 	return ""
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
 }
