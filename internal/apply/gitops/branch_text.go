@@ -9,8 +9,11 @@ import (
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/reports"
 )
+
+const deployedElsewhere = "it has no manifest here, so another repository may deploy it"
 
 // leftOut is the error of a workload that gets no new values.
 type leftOut struct {
@@ -28,10 +31,13 @@ func (l leftOut) isFailure() bool { return !apply.IsLeft(l.cause) }
 
 // forReviewers returns the cause without its details, and without the remedies, which are for the command line.
 func (l leftOut) forReviewers() string {
-	if !l.isFailure() {
-		return fault.Brief(l.cause)
+	switch {
+	case l.isFailure():
+		return "it could not be edited: " + fault.Brief(l.cause)
+	case render.IsAbsent(l):
+		return deployedElsewhere
 	}
-	return "it could not be edited: " + fault.Brief(l.cause)
+	return fault.Brief(l.cause)
 }
 
 // leave lists a workload that gets no commit.

@@ -27,8 +27,7 @@ func (c Config) planAsDecided(ctx context.Context, r *result) (sources.Edit, err
 	find = c.forProduction(r, find)
 	e, err := find(ctx, r.want)
 	if render.IsAbsent(err) && fault.KindOf(err) != fault.Input && c.isRoutine(*r) {
-		why := errors.New("it has no manifest here, so another repository may deploy it")
-		return e, apply.Left(fault.WithDetails(why, "; "+err.Error()))
+		return e, apply.Left(fmt.Errorf("%s; %w", deployedElsewhere, err))
 	}
 	if err != nil {
 		return e, err
