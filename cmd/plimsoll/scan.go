@@ -13,7 +13,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/plimsoll/plimsoll/internal/display/livepage"
-	"github.com/plimsoll/plimsoll/internal/display/shell"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/subject"
@@ -110,8 +109,7 @@ func (a *app) scan(ctx context.Context, o scanOptions) error {
 		o.FindsPrometheus = false
 	}
 	o.Choices = choices.Given{"memory-limit": o.MemoryLimit}
-	flags := a.typed.Only(subject.PrometheusFlags...).String() + o.Choices.String() +
-		shell.Flag("l", o.Scope.Selector).String()
+	flags := a.typed.Only(append([]string{"memory-limit", "selector"}, subject.PrometheusFlags...)...).String()
 	namespace, err := o.Cluster.Namespace()
 	if err != nil {
 		return err

@@ -19,9 +19,8 @@ func (in *interpreter) settle(all []*argument) error {
 			return err
 		}
 	}
-	hasManifests := slices.ContainsFunc(all, func(a *argument) bool { return a.kind == manifests })
 	for _, a := range all {
-		if a.kind == unclearFile && !a.isFlag && hasManifests {
+		if a.kind == unclearFile && !a.isFlag && hasKind(all, manifests) {
 			a.kind = manifests
 		}
 	}
@@ -35,7 +34,7 @@ func (in *interpreter) settleFolder(a *argument, all []*argument) error {
 	mayBeWorkload := !a.isFlag && isWorkloadName(a.text)
 	isFleet := in.Command == TestMany && (in.Selects || fleet.HasScenarioFiles(a.text))
 	switch {
-	case mayBeWorkload && (in.Command == Init || hasOtherManifests(all)) && !namesWorkload(all):
+	case mayBeWorkload && (in.Command == Init || hasOtherManifests(all)) && !hasKind(all, workload):
 		a.kind = workload
 		if hasManifests && !hasOtherManifests(all) {
 			in.notice("%[1]s is taken as the workload in the cluster; for the manifests in the folder, write ./%[1]s",
@@ -69,9 +68,9 @@ func hasOtherManifests(all []*argument) bool {
 	})
 }
 
-// namesWorkload reports whether an argument is known to be a workload.
-func namesWorkload(all []*argument) bool {
-	return slices.ContainsFunc(all, func(a *argument) bool { return a.kind == workload })
+// hasKind reports whether an argument is known to be of this kind.
+func hasKind(all []*argument, k kind) bool {
+	return slices.ContainsFunc(all, func(a *argument) bool { return a.kind == k })
 }
 
 // notice adds a notice to the meaning.

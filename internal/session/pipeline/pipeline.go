@@ -142,8 +142,7 @@ func (p *planner) sayNotes(say func(string)) {
 	note(p.scenario.exists, fmt.Sprintf("The job runs: plimsoll check%s --file %s", job.Arguments, shell.Word(job.File)))
 	say(p.sharingNote())
 	note(len(p.Folders) > 0, "The key ci.paths of "+job.File+" now has the service's folders.")
-	own := image.Choose(p.Cluster.Image, p.Version)
-	note(!p.Kind && own.Missing != nil, "The test needs Plimsoll's own image. "+
+	note(!p.Kind && image.Choose(p.Cluster.Image, p.Version).Missing != nil, "The test needs Plimsoll's own image. "+
 		`Unless the cluster is kind, run "plimsoll image --push REGISTRY/NAME", and then this command again.`)
 	note(job.Image == "", "The job tests the image that the manifests name, and none of a pull request's code. "+
 		"To build each pull request, add --set-image CONTAINER=NAME, and after -- the command that builds $IMAGE.")
