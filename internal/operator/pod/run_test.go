@@ -22,10 +22,13 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/operator/api"
 	"github.com/plimsoll/plimsoll/internal/operator/policy"
+	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/event"
+	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/internal/workload/local"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/test/support/built"
+	"github.com/plimsoll/plimsoll/trial"
 )
 
 // realRun is a real session of a Pod. Only the API server is a stand-in.
@@ -196,6 +199,15 @@ func TestARefusalIsWordedForALoadTest(t *testing.T) {
 	r := verdict(api.Result{}, nil, copied.Refusal("deploy/web"))
 	isWorded := strings.HasSuffix(r.Message, "spec.allow: host=db") && !strings.Contains(r.Message, "--")
 	if r.Phase != api.Refused || !isWorded {
+		t.Errorf("got %+v", r)
+	}
+}
+
+func TestAnErrorThatHasEndedACheckIsSaidOnce(t *testing.T) {
+	err := fault.WithRemedy(errors.New("the time is up"), fault.Remedy{Flag: "--max-time", Text: "; add --max-time"})
+	found := &session.Result{Judgement: trial.Inconclusive}
+	found.Report.Check = &baseline.Check{Why: err.Error()}
+	if r := verdict(api.Result{}, found, err); r.Message != "the time is up; raise spec.maxMinutes" {
 		t.Errorf("got %+v", r)
 	}
 }

@@ -101,3 +101,13 @@ func TestResume(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyKeepsEveryFlagOfPrometheusAndNoSecret(t *testing.T) {
+	line := CommandLine{Flags: typed("prometheus-url=http://metrics.test", "yes", "prometheus-allow-partial",
+		"prometheus-header=X-Key: hunter22")}
+	want := ` --prometheus-url http://metrics.test --prometheus-allow-partial` +
+		` --prometheus-header 'X-Key: '"${PROMETHEUS_X_KEY:?}"`
+	if got := line.Only(PrometheusFlags...).String(); got != want {
+		t.Errorf("%s, want %s", got, want)
+	}
+}
