@@ -9,7 +9,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networking "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/labels"
 )
 
 // Barriers says what may keep a load from Pods like this one, and what to do about it.
@@ -57,7 +56,6 @@ func mesh(pod *corev1.Pod) (proxy, inject string) {
 
 // isolates is true if the policy applies to incoming connections of Pods with these labels.
 func isolates(p networking.NetworkPolicy, pod map[string]string) bool {
-	selector, err := metav1.LabelSelectorAsSelector(&p.Spec.PodSelector)
-	return err == nil && selector.Matches(labels.Set(pod)) &&
+	return Selects(&p.Spec.PodSelector, pod) &&
 		(len(p.Spec.PolicyTypes) == 0 || slices.Contains(p.Spec.PolicyTypes, networking.PolicyTypeIngress))
 }

@@ -40,8 +40,9 @@ func Unwatchable(spec corev1.PodSpec, names []string) string {
 	case spec.OS != nil && spec.OS.Name == corev1.Windows, spec.NodeSelector[corev1.LabelOSStable] == string(corev1.Windows):
 		return "Windows has no cgroups"
 	}
+	sharesProcesses := spec.ShareProcessNamespace != nil && *spec.ShareProcessNamespace
 	for _, c := range LongRunning(spec) {
-		if len(c.Command) > 0 && slices.Contains(firstProcesses, path.Clean(c.Command[0])) && !sharesProcesses(spec) {
+		if len(c.Command) > 0 && slices.Contains(firstProcesses, path.Clean(c.Command[0])) && !sharesProcesses {
 			return fmt.Sprintf("container %s runs %s, which needs to be PID 1", c.Name, c.Command[0])
 		}
 		if s := c.SecurityContext; s != nil && s.Privileged != nil && *s.Privileged && slices.Contains(names, c.Name) {
@@ -49,10 +50,6 @@ func Unwatchable(spec corev1.PodSpec, names []string) string {
 		}
 	}
 	return ""
-}
-
-func sharesProcesses(spec corev1.PodSpec) bool {
-	return spec.ShareProcessNamespace != nil && *spec.ShareProcessNamespace
 }
 
 // UserOf is the user and group of a container, as far as its Pod tells; live is a running Pod like it, or nil. Only the image may know them:

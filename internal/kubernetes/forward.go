@@ -118,9 +118,9 @@ func (c *Client) Backend(ctx context.Context, s *core.Service, port string) (*co
 	if err != nil {
 		return nil, 0, err
 	}
-	for i := range pods.Items {
-		if pod := &pods.Items[i]; Serves(pod) {
-			return pod, cmp.Or(PortOf(pod.Spec, chosen.TargetPort), int(chosen.Port)), nil
+	for _, pod := range pods.Items {
+		if Serves(&pod) {
+			return &pod, cmp.Or(PortOf(pod.Spec, chosen.TargetPort), int(chosen.Port)), nil
 		}
 	}
 	return nil, 0, fmt.Errorf("the Service %s has no Ready Pod", s.Name)

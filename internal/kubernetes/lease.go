@@ -163,8 +163,7 @@ func (l *Lease) takeOver(ctx context.Context, waiting func(Holder)) error {
 			continue
 		}
 		if now.ResourceVersion != seen.ResourceVersion {
-			h := holderOf(now)
-			return fmt.Errorf("%w: %s", ErrHeld, h)
+			return fmt.Errorf("%w: %s", ErrHeld, holderOf(now))
 		}
 	}
 	return l.put(ctx, seen)

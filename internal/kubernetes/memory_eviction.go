@@ -61,10 +61,9 @@ func memoryEvictionMessage(pod *corev1.Pod) string {
 
 // evictionTime is the last change that the status records: nothing happens to a Pod after its eviction.
 func evictionTime(pod *corev1.Pod) time.Time {
-	if target := Condition(pod, corev1.DisruptionTarget, corev1.ConditionTrue); target != nil {
-		if !target.LastTransitionTime.IsZero() {
-			return target.LastTransitionTime.Time
-		}
+	target := Condition(pod, corev1.DisruptionTarget, corev1.ConditionTrue)
+	if target != nil && !target.LastTransitionTime.IsZero() {
+		return target.LastTransitionTime.Time
 	}
 	var last time.Time
 	for _, c := range pod.Status.Conditions {

@@ -53,6 +53,12 @@ func PodSelector(o unstructured.Unstructured) (labels.Selector, error) {
 	return metav1.LabelSelectorAsSelector(s)
 }
 
+// Selects reports whether the selector matches the labels of a Pod. A nil or invalid selector matches nothing.
+func Selects(s *metav1.LabelSelector, pod labels.Set) bool {
+	selector, err := metav1.LabelSelectorAsSelector(s)
+	return err == nil && selector.Matches(pod)
+}
+
 // LabelSelector is nil without a spec.selector.
 func LabelSelector(o unstructured.Unstructured) (*metav1.LabelSelector, error) {
 	m, found, err := unstructured.NestedMap(o.Object, "spec", "selector")

@@ -15,7 +15,7 @@ func (l *log) readEnding(m *mention, line string) bool {
 	*m = mention{}
 	var e entry
 	if fields, isJSON := l.jsonIn(line); isJSON {
-		e = l.pick(fields)
+		e, _ = l.pickNamed(fields)
 		line = e[partMessage]
 	}
 	l.words = appendWords(l.words[:0], line)

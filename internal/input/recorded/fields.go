@@ -89,11 +89,6 @@ func (e *entry) hasRequest() bool {
 	return e[partRequest] != "" || e[partPath] != "" && e[partMethod] != ""
 }
 
-func (l *log) pick(fields []field) entry {
-	e, _ := l.pickNamed(fields)
-	return e
-}
-
 // pickNamed takes the best field for each part. A field counts only if its value fits: "status" is often the level of a
 // message.
 func (l *log) pickNamed(fields []field) (e, names entry) {

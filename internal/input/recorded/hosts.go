@@ -9,6 +9,8 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // AllHosts as Options.Host takes the calls to every host.
@@ -104,10 +106,8 @@ func (t *Traffic) choose() (choice, error) {
 		if h := t.hosts[name]; h != nil && name != "" {
 			return h
 		}
-		if i := slices.IndexFunc(named, func(h *host) bool { return withoutPort(h.name) == withoutPort(name) }); i >= 0 {
-			return named[i]
-		}
-		return nil
+		h, _ := lists.Find(named, func(h *host) bool { return withoutPort(h.name) == withoutPort(name) })
+		return h
 	}
 	with := func(h *host, why string) (choice, error) {
 		return choice{slices.DeleteFunc(slices.Clone(all), func(other *host) bool { return other.name != "" && !sameService(h.name, other.name) }), h, why}, nil

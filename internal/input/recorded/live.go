@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // Live reads the logs of one container in the live Pods of a workload. Each line begins with the time that the kubelet gave it.
@@ -31,9 +32,7 @@ type Live struct {
 func NewLive(probes, services []string) *Live {
 	t, _ := newTraffic(Options{}) // which has nothing to be wrong
 	l := &Live{traffic: t, own: services}
-	for _, path := range probes {
-		l.probes = append(l.probes, Probe{Path: path})
-	}
+	l.probes = lists.Map(probes, func(path string) Probe { return Probe{Path: path} })
 	t.takes = l.takes
 	return l
 }

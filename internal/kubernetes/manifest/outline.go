@@ -98,11 +98,7 @@ func guessKeys(text []byte) []string {
 	if bytes.HasPrefix(bytes.TrimSpace(text), []byte("{")) && !bytes.HasPrefix(bytes.TrimSpace(text), []byte("{{")) {
 		key = outerKey
 	}
-	var keys []string
-	for _, match := range key.FindAllSubmatch(text, -1) {
-		keys = append(keys, string(match[1]))
-	}
-	return keys
+	return lists.Map(key.FindAllSubmatch(text, -1), func(match [][]byte) string { return string(match[1]) })
 }
 
 // isObject reports whether a mapping with these keys is meant as a Kubernetes object.

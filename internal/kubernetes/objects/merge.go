@@ -9,6 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // MergeTemplate returns the Pod template with the strategic merge patch in text applied, as kubectl patch would. Unlike
@@ -48,20 +50,14 @@ func MergeTemplate(template map[string]any, text string) (map[string]any, error)
 		return nil, err
 	}
 	// A field that only a newer cluster knows may be in the template, but a misspelt one must not be in the patch.
-	unknown := func(t map[string]any) (all []string) {
-		strict := runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(t, &core.PodTemplateSpec{}, true)
-		if e, is := runtime.AsStrictDecodingError(strict); is {
-			for _, err := range e.Errors() {
-				all = append(all, err.Error())
-			}
-		}
-		// Directives such as $patch are no fields.
-		return slices.DeleteFunc(all, func(text string) bool { return strings.Contains(text, "$") })
-	}
 	var own map[string]any
 	_ = json.Unmarshal([]byte(text), &own) // as above; merging has changed patch
-	if all := unknown(own); len(all) > 0 {
-		return nil, errors.New(strings.Join(all, ", "))
+	strict := runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(own, &core.PodTemplateSpec{}, true)
+	if e, is := runtime.AsStrictDecodingError(strict); is {
+		isDirective := func(text string) bool { return strings.Contains(text, "$") } // such as $patch
+		if unknown := slices.DeleteFunc(lists.Map(e.Errors(), error.Error), isDirective); len(unknown) > 0 {
+			return nil, errors.New(strings.Join(unknown, ", "))
+		}
 	}
 	return merged, nil
 }

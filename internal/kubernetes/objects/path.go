@@ -57,10 +57,7 @@ func step(value any, k string) (next any, index int, ok bool) {
 func (p Path) At(object map[string]any) any {
 	var value any = object
 	for _, k := range p {
-		var ok bool
-		if value, _, ok = step(value, k); !ok {
-			return nil
-		}
+		value, _, _ = step(value, k)
 	}
 	return value
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/internal/workload/kube"
 	kubelets "github.com/plimsoll/plimsoll/observer/kube"
 )
@@ -49,13 +50,7 @@ func (a *alarms) setAbortWhen(ctx context.Context, r Request) error {
 
 // whenTrue waits until the condition of --abort-when is true.
 func (r Request) whenTrue(ctx context.Context, prometheus *kubelets.Prometheus) error {
-	next := time.Tick(time.Second)
-	for answered := time.Now(); ; {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-next:
-		}
+	for answered := time.Now(); sleep.For(ctx, time.Second); {
 		is, err := prometheus.True(ctx, r.AbortWhen)
 		switch {
 		case err == nil && is:
@@ -66,4 +61,5 @@ func (r Request) whenTrue(ctx context.Context, prometheus *kubelets.Prometheus) 
 			return fmt.Errorf("--abort-when can't be read: %w", err)
 		}
 	}
+	return nil
 }

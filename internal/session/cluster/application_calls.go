@@ -107,16 +107,12 @@ func (c *calls) add(from int, peer netip.AddrPort) error {
 
 // awaitStray is an alarm: a rare request may take a way that the light load did not.
 func (c *calls) awaitStray(ctx context.Context) error {
-	for next := time.Tick(time.Second); ; {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-next:
-		}
+	for sleep.For(ctx, time.Second) {
 		if _, err := c.look(ctx); errors.As(err, new(strayCall)) { // the next look repeats a list that failed
 			return err
 		}
 	}
+	return nil
 }
 
 const (

@@ -121,8 +121,7 @@ func (k *Kube) AwaitRollout(
 			toldWhy = why != ""
 			k.Say(fmt.Sprintf("%s waits, for up to %v: %s", k.target, ScheduledWithin, waits))
 		}
-		if failing(mine, now.started, k.File().Workload.Startup, time.Now()) != "" ||
-			(hopeless(mine) && !k.mayRestart()) {
+		if failing(mine, now.started, k.File().Workload.Startup, time.Now()) || (hopeless(mine) && !k.mayRestart()) {
 			if why != "" { // the limits are not the cause
 				return false, fmt.Errorf("%s can't run: %s", k.target, why)
 			}
@@ -199,22 +198,20 @@ func (k *Kube) ReadBack(pods []*core.Pod) []trial.Doubt {
 // differ.
 func (k *Kube) podDiffers(p *core.Pod, container string, want trial.ContainerSettings) string {
 	goal := trial.NewGoal(k.File())
-	for _, c := range kubernetes.LongRunning(p.Spec) {
-		if c.Name != container {
-			continue
-		}
-		got := kubernetes.Resources(c.Resources)
-		if goal.Open(trial.Settings{want}, trial.Limit{Container: container, Resource: trial.CPU}) {
-			want.CPURequest = got.CPURequest
-			want.CPULimit = got.CPULimit
-		}
-		if goal.Open(trial.Settings{want}, trial.Limit{Container: container, Resource: trial.Memory}) {
-			want.MemoryRequest = got.MemoryRequest
-			want.MemoryLimit = got.MemoryLimit
-		}
-		return differs(want.Resources, c.Resources, deployed.ContainerStatus(p, container).Resources)
+	c, found := lists.Find(kubernetes.LongRunning(p.Spec), func(c core.Container) bool { return c.Name == container })
+	if !found {
+		return "is not there"
 	}
-	return "is not there"
+	got := kubernetes.Resources(c.Resources)
+	if goal.Open(trial.Settings{want}, trial.Limit{Container: container, Resource: trial.CPU}) {
+		want.CPURequest = got.CPURequest
+		want.CPULimit = got.CPULimit
+	}
+	if goal.Open(trial.Settings{want}, trial.Limit{Container: container, Resource: trial.Memory}) {
+		want.MemoryRequest = got.MemoryRequest
+		want.MemoryLimit = got.MemoryLimit
+	}
+	return differs(want.Resources, c.Resources, deployed.ContainerStatus(p, container).Resources)
 }
 
 // suspect returns a phrase that says who probably changed the Pod's resources, judged by the Pod's annotations.

@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -93,10 +94,7 @@ func (k *Kube) write(o objects.Object, e *objects.Edit, settings trial.Settings,
 // longer revision history. It returns the record of the original values. noted is the record that was saved before the
 // autoscalers were pinned, or nil if there is none.
 func (k *Kube) first(o objects.Object, e *objects.Edit, noted *record) (*record, error) {
-	r := noted
-	if r == nil {
-		r = k.newRecord(o)
-	}
+	r := cmp.Or(noted, k.newRecord(o))
 	if !k.target.OnEveryNode && !r.freed(replicasPath) {
 		r.renew(e, replicasPath)
 		if err := r.set(e, replicasPath, int64(k.File().Workload.Replicas)); err != nil {

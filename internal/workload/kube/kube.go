@@ -16,6 +16,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
@@ -192,15 +193,10 @@ func (k *Kube) replicasIn(now scene) []*core.Pod {
 	if replicas == nil {
 		return nil
 	}
-	var all []*core.Pod
-	for _, uid := range *replicas {
-		pod := &core.Pod{ObjectMeta: meta.ObjectMeta{UID: uid}}
-		if at := slices.IndexFunc(now.pods, func(p *core.Pod) bool { return p.UID == uid }); at >= 0 {
-			pod = now.pods[at]
-		}
-		all = append(all, pod)
-	}
-	return all
+	return lists.Map(*replicas, func(uid types.UID) *core.Pod {
+		pod, _ := lists.Find(now.pods, func(p *core.Pod) bool { return p.UID == uid })
+		return cmp.Or(pod, &core.Pod{ObjectMeta: meta.ObjectMeta{UID: uid}})
+	})
 }
 
 // Exits returns the unexpected terminations of containers since the last call of Apply.

@@ -206,10 +206,13 @@ func (s scaler) release(
 	if err != nil || r == nil || r.For != t.String() {
 		return err
 	}
-	if s.made(o, *r, t) {
-		return s.drop(ctx, c, o)
-	}
 	in := objects.StoreOf(c, s.Resource, t.Namespace)
+	if s.made(o, *r, t) {
+		if err := in.Delete(ctx, o, meta.DeletePropagationBackground); err != nil {
+			return fmt.Errorf("delete %s %s: %w", s.Name, o.GetName(), err)
+		}
+		return nil
+	}
 	_, foreign, err := undo(ctx, in, o.GetName(), func(r record, _ objects.Path) bool { return r.For == t.String() })
 	if err == nil {
 		_, err = in.Change(ctx, o.GetName(), forget)

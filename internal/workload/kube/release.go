@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -38,10 +39,7 @@ func (k *Live) freeReplicas(o objects.Object, e *objects.Edit) error {
 	if err != nil {
 		return err
 	}
-	if r == nil {
-		r = k.newRecord(o)
-	}
-	if r.Run != k.run {
+	if r = cmp.Or(r, k.newRecord(o)); r.Run != k.run {
 		return fmt.Errorf("run %s changed it", r.Run)
 	}
 	r.free(e, replicasPath)

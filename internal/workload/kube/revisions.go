@@ -51,32 +51,27 @@ func (k *held) emptyTrials(ctx context.Context, o objects.Object) error {
 	if k.target.Name != deployed.Deployment.Name {
 		return nil
 	}
-	if err := k.awaitObserved(ctx, o); err != nil {
-		return err
-	}
-	all, err := deployed.ListRevisions(ctx, k.client, k.target, o)
-	if err != nil {
-		return err
-	}
-	for _, revision := range all {
-		if !deployed.IsTrialRevision(revision) || revision.Number(0, "spec", "replicas") == 0 {
-			continue
-		}
-		_, err := objects.StoreOf(k.client, k.target.Revisions, k.target.Namespace).Change(ctx, revision.GetName(),
-			func(_ objects.Object, e *objects.Edit) error {
-				return e.Put(replicasPath, int64(0), 0)
-			})
-		if err != nil && !apierrors.IsNotFound(err) {
-			return fmt.Errorf("scale down %s %s: %w", revision.GetKind(), revision.GetName(), err)
-		}
-	}
-	return nil
+	return k.changeRevisions(ctx, o, "scale down", func(revision objects.Object) bool {
+		return deployed.IsTrialRevision(revision) && revision.Number(0, "spec", "replicas") != 0
+	}, func(_ objects.Object, e *objects.Edit) error { return e.Put(replicasPath, int64(0), 0) })
 }
 
 // cleanRevisions removes the record annotation from the workload's ReplicaSets, after the controller has seen o without
 // the annotation. A Deployment copies its annotations to its ReplicaSets and never removes them
 // (copyDeploymentAnnotationsToReplicaSet), and `kubectl rollout undo` copies the annotations back.
 func (k *held) cleanRevisions(ctx context.Context, o objects.Object) error {
+	at := objects.Path{"metadata", "annotations", recordAnnotation}
+	hasRecord := func(revision objects.Object) bool { return at.At(revision.Object) != nil }
+	return k.changeRevisions(ctx, o, "clean", hasRecord, func(_ objects.Object, e *objects.Edit) error {
+		disown(e)
+		return e.Remove(at, 1)
+	})
+}
+
+// changeRevisions waits until the controller has seen o, and then changes each revision of o that needs the change.
+func (k *held) changeRevisions(ctx context.Context, o objects.Object, verb string, needs func(objects.Object) bool,
+	change func(objects.Object, *objects.Edit) error,
+) error {
 	if err := k.awaitObserved(ctx, o); err != nil {
 		return err
 	}
@@ -84,18 +79,13 @@ func (k *held) cleanRevisions(ctx context.Context, o objects.Object) error {
 	if err != nil {
 		return err
 	}
-	at := objects.Path{"metadata", "annotations", recordAnnotation}
 	store := objects.StoreOf(k.client, k.target.Revisions, k.target.Namespace)
 	for _, revision := range all {
-		if at.At(revision.Object) == nil {
+		if !needs(revision) {
 			continue
 		}
-		_, err := store.Change(ctx, revision.GetName(), func(_ objects.Object, e *objects.Edit) error {
-			disown(e)
-			return e.Remove(at, 1)
-		})
-		if err != nil && !apierrors.IsNotFound(err) {
-			return fmt.Errorf("clean %s %s: %w", revision.GetKind(), revision.GetName(), err)
+		if _, err := store.Change(ctx, revision.GetName(), change); err != nil && !apierrors.IsNotFound(err) {
+			return fmt.Errorf("%s %s %s: %w", verb, revision.GetKind(), revision.GetName(), err)
 		}
 	}
 	return nil

@@ -52,23 +52,16 @@ func ContainersCreated(p *core.Pod) bool {
 	return some && (all || kubernetes.Condition(p, core.PodInitialized, core.ConditionTrue) == nil)
 }
 
-// failing returns why one of the Pods will not become Ready in time: a container keeps crashing, or more than limit has
-// passed since the Pod started. It returns "" if all Pods may still become Ready.
-func failing(pods []*core.Pod, started map[types.UID]time.Time, limit time.Duration, now time.Time) string {
-	for _, p := range pods {
-		if !deployed.ReadySince(p).IsZero() {
-			continue
-		}
-		for _, s := range kubernetes.ContainerStatuses(p) {
-			if s.RestartCount >= MostCrashes {
-				return fmt.Sprintf("container %s of Pod %s ended %d times", s.Name, p.Name, s.RestartCount)
-			}
-		}
-		if at, ok := started[p.UID]; ok && now.Sub(at) > limit {
-			return fmt.Sprintf("Pod %s is not Ready after %s", p.Name, limit)
-		}
-	}
-	return ""
+// failing reports whether one of the Pods will not become Ready in time: a container keeps crashing, or more than limit
+// has passed since the Pod started.
+func failing(pods []*core.Pod, started map[types.UID]time.Time, limit time.Duration, now time.Time) bool {
+	keepsCrashing := func(s core.ContainerStatus) bool { return s.RestartCount >= MostCrashes }
+	return slices.ContainsFunc(pods, func(p *core.Pod) bool {
+		at, hasStarted := started[p.UID]
+		isLate := hasStarted && now.Sub(at) > limit
+		crashes := slices.ContainsFunc(kubernetes.ContainerStatuses(p), keepsCrashing)
+		return deployed.ReadySince(p).IsZero() && (isLate || crashes)
+	})
 }
 
 // startup returns the longest time that one of the Pods took from the start of its first container to Ready. The times

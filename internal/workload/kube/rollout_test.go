@@ -47,21 +47,20 @@ func TestFailing(t *testing.T) {
 	looping.Status.ContainerStatuses = []core.ContainerStatus{{Name: "app", RestartCount: MostCrashes}}
 	started := map[types.UID]time.Time{"late": now.Add(-31 * time.Second)}
 	for name, c := range map[string]struct {
-		pod  *core.Pod
-		says string
+		pod   *core.Pod
+		fails bool
 	}{
-		"late":           {late, "not Ready after 30s"},
-		"looping":        {looping, "ended 3 times"},
-		"without a node": {pods("n")[0], ""},
+		"late":           {late, true},
+		"looping":        {looping, true},
+		"without a node": {pods("n")[0], false},
 		"Ready and restarted": {func() *core.Pod {
 			p := pods("R")[0]
 			p.Status.ContainerStatuses = looping.Status.ContainerStatuses
 			return p
-		}(), ""},
+		}(), false},
 	} {
-		got := failing([]*core.Pod{c.pod}, started, 30*time.Second, now)
-		if !strings.Contains(got, c.says) || (c.says == "") != (got == "") {
-			t.Errorf("%s: %q, want %q", name, got, c.says)
+		if got := failing([]*core.Pod{c.pod}, started, 30*time.Second, now); got != c.fails {
+			t.Errorf("%s: %t, want %t", name, got, c.fails)
 		}
 	}
 }

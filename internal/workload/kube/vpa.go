@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
@@ -52,12 +51,4 @@ func madeName(t deployed.Target) string { return t.Object + deployed.CopySuffix 
 // because a forged annotation must not get another VPA deleted.
 func (s scaler) made(o objects.Object, r record, t deployed.Target) bool {
 	return r.Whole && s.Name == verticalPodAutoscaler().Name && o.GetName() == madeName(t)
-}
-
-func (s scaler) drop(ctx context.Context, c *kubernetes.Client, o objects.Object) error {
-	if err := objects.StoreOf(c, s.Resource, o.GetNamespace()).
-		Delete(ctx, o, meta.DeletePropagationBackground); err != nil {
-		return fmt.Errorf("delete %s %s: %w", s.Name, o.GetName(), err)
-	}
-	return nil
 }

@@ -70,15 +70,13 @@ func startWatch(ctx context.Context, c *kubernetes.Client, o objects.Object, tar
 	}
 	var synced []cache.InformerSynced
 	var first cache.SharedIndexInformer
-	for i, f := range all {
+	for _, f := range all {
 		informer, done, err := f.run(w, follow)
 		if err != nil {
 			w.end()
 			return nil, err
 		}
-		if i == 0 {
-			first = informer
-		}
+		first = cmp.Or(first, informer)
 		synced = append(synced, done)
 	}
 	if !cache.WaitForCacheSync(ctx.Done(), synced...) {

@@ -90,7 +90,7 @@ func (k *Copy) skippedPolicy(ctx context.Context, o unstructured.Unstructured) s
 	admitsPod := func(rule networking.NetworkPolicyIngressRule) bool {
 		return k.policies.peerMatcher(policy, rule.From)(pod)
 	}
-	if !selects(&policy.Spec.PodSelector, pod) && !slices.ContainsFunc(policy.Spec.Ingress, admitsPod) {
+	if !kubernetes.Selects(&policy.Spec.PodSelector, pod) && !slices.ContainsFunc(policy.Spec.Ingress, admitsPod) {
 		return ""
 	}
 	installed, found := lists.Find(k.policies.all, func(p networking.NetworkPolicy) bool {

@@ -8,6 +8,7 @@ import (
 	core "k8s.io/api/core/v1"
 	policy "k8s.io/api/policy/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 
@@ -32,9 +33,7 @@ func newManifest(
 	delete(pod, "priority")
 	delete(pod, "readinessGates") // no load balancer knows the copy
 	delete(pod, "topologySpreadConstraints")
-	if affinity, ok := pod["affinity"].(map[string]any); ok {
-		delete(affinity, "podAntiAffinity")
-	}
+	unstructured.RemoveNestedField(pod, "affinity", "podAntiAffinity")
 	if volumes := replaceClaims(pod, deployed.ClaimTemplateNames(o)); len(volumes) > 0 {
 		pod["volumes"] = volumes
 	}
@@ -63,11 +62,11 @@ func newManifest(
 // hasLowPriority reports whether a Pod of the workload o has a priority below the default of 0. The copy then has to
 // keep the priority class, or it could evict the live Pods.
 func (k *Copy) hasLowPriority(ctx context.Context, o objects.Object) bool {
-	own, err := kubernetes.PodSelector(o.Unstructured)
+	own, err := o.Selector()
 	if err != nil {
 		return false
 	}
-	options := meta.ListOptions{LabelSelector: own.String()}
+	options := meta.ListOptions{LabelSelector: own}
 	pods, err := k.Client().Typed.CoreV1().Pods(k.Original().Namespace).List(ctx, options)
 	return err == nil && slices.ContainsFunc(pods.Items, func(p core.Pod) bool {
 		return p.Spec.Priority != nil && *p.Spec.Priority < 0

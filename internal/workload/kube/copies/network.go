@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
@@ -90,14 +91,14 @@ func (k *Copy) readSecurityGroups(ctx context.Context) []securityGroupPolicy {
 // the labels copied.
 func (p policies) differences(original, copied labels.Set) (all []string) {
 	for _, policy := range p.securityGroups {
-		if s := policy.Spec.PodSelector; selects(s, original) && !selects(s, copied) {
+		if s := policy.Spec.PodSelector; kubernetes.Selects(s, original) && !kubernetes.Selects(s, copied) {
 			all = append(all, fmt.Sprintf("SecurityGroupPolicy %s/%s applies to the live Pods, and not the copy",
 				p.namespace, policy.Name))
 		}
 	}
 	for _, policy := range p.all {
 		applies := func(pod labels.Set) bool {
-			return policy.Namespace == p.namespace && selects(&policy.Spec.PodSelector, pod)
+			return policy.Namespace == p.namespace && kubernetes.Selects(&policy.Spec.PodSelector, pod)
 		}
 		how := difference("applies to", applies(original), applies(copied), "the copy")
 		if how = append(how, p.peerDifferences(policy, original, copied, "the copy")...); len(how) > 0 {
@@ -145,22 +146,16 @@ func (p policies) peerMatcher(
 		return slices.ContainsFunc(peers, func(peer networking.NetworkPolicyPeer) bool {
 			if peer.PodSelector == nil { // all Pods of a namespace, or addresses
 				return peer.NamespaceSelector != nil &&
-					selects(peer.NamespaceSelector, labels.Set{core.LabelMetadataName: p.namespace})
+					kubernetes.Selects(peer.NamespaceSelector, labels.Set{core.LabelMetadataName: p.namespace})
 			}
 			if peer.NamespaceSelector == nil {
-				return policy.Namespace == p.namespace && selects(peer.PodSelector, pod)
+				return policy.Namespace == p.namespace && kubernetes.Selects(peer.PodSelector, pod)
 			}
 			// Of the namespace's labels only its name is known: any other may match.
 			name, named := peer.NamespaceSelector.MatchLabels[core.LabelMetadataName]
-			return (!named || name == p.namespace) && selects(peer.PodSelector, pod)
+			return (!named || name == p.namespace) && kubernetes.Selects(peer.PodSelector, pod)
 		})
 	}
-}
-
-// selects reports whether the selector matches the labels of a Pod. A nil or invalid selector matches nothing.
-func selects(s *meta.LabelSelector, pod labels.Set) bool {
-	selector, err := meta.LabelSelectorAsSelector(s)
-	return err == nil && selector.Matches(pod)
 }
 
 // neededLabels returns, for the key of each label of the Pod, whether a policy would treat the Pod differently if that

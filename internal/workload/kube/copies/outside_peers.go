@@ -28,11 +28,11 @@ func (k *Copy) ReadDirectory(ctx context.Context, resolved map[string][]netip.Ad
 	if err != nil {
 		return Directory{}, fmt.Errorf("list the Services: %w", err)
 	}
-	pods, err := k.listPods(ctx, "")
+	pods, err := objects.ListAll(ctx, k.Client().Typed.CoreV1().Pods(k.Target().Namespace).List)
 	if err != nil {
 		return Directory{}, fmt.Errorf("list the Pods: %w", err)
 	}
-	d := Directory{resolved: resolved, services: services.Items, pods: pods}
+	d := Directory{resolved: resolved, services: services.Items, pods: pods.Items}
 	if k.fence != nil {
 		d.listener = k.fence.Listener
 	}

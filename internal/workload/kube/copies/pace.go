@@ -9,6 +9,7 @@ import (
 	core "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
@@ -22,15 +23,10 @@ import (
 // a copy has no users to drain. With 0 seconds the Pod would be gone from the API while it still ran beside the next
 // Pod.
 func endAtOnce(manifest objects.Object) {
-	pod, _ := objects.Path{"spec", "template", "spec"}.At(manifest.Object).(map[string]any)
-	if pod == nil {
-		return
-	}
+	pod := podSpecOf(manifest)
 	pod["terminationGracePeriodSeconds"] = int64(1)
 	for _, c := range objects.ContainersAt(pod) {
-		if hooks, ok := c["lifecycle"].(map[string]any); ok {
-			delete(hooks, "preStop")
-		}
+		unstructured.RemoveNestedField(c, "lifecycle", "preStop")
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	core "k8s.io/api/core/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
@@ -47,9 +46,8 @@ func (k *Copy) createService(ctx context.Context, owner objects.Object, dryRun .
 	if k.service == "" {
 		return
 	}
-	services := objects.StoreOf(k.Client(), core.SchemeGroupVersion.WithResource("services"), k.Target().Namespace)
-	isOurs := func(objects.Object) bool { return true } // the name has the ID of the run
-	s, err := services.Create(ctx, newService(owner, k.service, k.File().Workload.Port), isOurs, dryRun...)
+	service := newService(owner, k.service, k.File().Workload.Port)
+	s, err := k.sourceStore("Service").Create(ctx, service, isOurs, dryRun...)
 	if err == nil && len(dryRun) == 0 {
 		k.address = deployed.HostPort(s.Text("spec", "clusterIP"), k.File().Workload.Port)
 	}

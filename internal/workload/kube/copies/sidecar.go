@@ -34,11 +34,9 @@ type Sidecars struct {
 // LivePod returns a Ready Pod of the original, or else one that was OOM-killed. It returns nil if there is neither.
 func (k *Copy) LivePod(ctx context.Context) *core.Pod {
 	pods, _ := k.LivePods(ctx) // then less is known
-	if at := slices.IndexFunc(pods, func(p *core.Pod) bool { return !deployed.ReadySince(p).IsZero() }); at >= 0 {
-		return pods[at]
-	}
+	ready, _ := lists.Find(pods, func(p *core.Pod) bool { return !deployed.ReadySince(p).IsZero() })
 	killed, _ := lists.Find(pods, deployed.WasOOMKilled)
-	return killed
+	return cmp.Or(ready, killed)
 }
 
 // SetSidecars sets the sidecars that the next Pods of the copy get.

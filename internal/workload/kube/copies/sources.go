@@ -224,7 +224,10 @@ func (k *Copy) describeSecret(source deployed.BroughtSource, inUse []string) {
 	}
 }
 
-// sourceStore returns the ConfigMaps, the Secrets or the ServiceAccounts of the namespace.
+// isOurs accepts any object that exists already, for objects whose names have the ID of the run.
+func isOurs(objects.Object) bool { return true }
+
+// sourceStore returns the objects of a core kind, such as ConfigMap, in the namespace.
 func (k *Copy) sourceStore(kind string) objects.Store {
 	resource := core.SchemeGroupVersion.WithResource(strings.ToLower(kind) + "s")
 	return objects.StoreOf(k.Client(), resource, k.Original().Namespace)
@@ -248,7 +251,6 @@ func (k *Copy) addTemporary(o objects.Object) string {
 
 // createTemporary creates the copies of the ConfigMaps and Secrets. The cluster deletes them with their owner.
 func (k *Copy) createTemporary(ctx context.Context, owner objects.Object, dryRun ...string) error {
-	isOurs := func(objects.Object) bool { return true } // the name has the ID of the run
 	for i, o := range k.temporary {
 		o.SetOwnerReferences([]meta.OwnerReference{ownedByCopy(owner)})
 		if _, err := k.sourceStore(o.GetKind()).Create(ctx, o, isOurs, dryRun...); err != nil {

@@ -1,6 +1,7 @@
 package copies
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -46,10 +47,7 @@ func withRelay(now, plain core.PodSpec, relayed []Dependency) core.PodSpec {
 		needsLowPorts = needsLowPorts || slices.Min(d.Ports) < firstFreePort
 	}
 	now.HostAliases = append(withoutNamesOf(aliases, plain.HostAliases), aliases...)
-	now.SecurityContext = &core.PodSecurityContext{}
-	if plain.SecurityContext != nil {
-		now.SecurityContext = plain.SecurityContext.DeepCopy()
-	}
+	now.SecurityContext = cmp.Or(plain.SecurityContext.DeepCopy(), &core.PodSecurityContext{})
 	sysctls := &now.SecurityContext.Sysctls
 	if needsLowPorts && !slices.ContainsFunc(*sysctls, func(s core.Sysctl) bool { return s.Name == lowPortsSysctl }) {
 		*sysctls = append(*sysctls, core.Sysctl{Name: lowPortsSysctl, Value: "0"})

@@ -106,7 +106,6 @@ func (k *Copy) createThrowaways(ctx context.Context, all []*throwaway, dryRun ..
 			resource = deployed.Job.Resource
 		}
 		store := objects.StoreOf(k.Client(), resource, k.Target().Namespace)
-		isOurs := func(objects.Object) bool { return true } // the name has the ID of the run
 		if _, err := store.Create(ctx, k.throwawayObject(t, objects.Of(linked.Object)), isOurs, dryRun...); err != nil {
 			return fmt.Errorf("--with: create a throwaway copy of %s: %w", t.Name, err)
 		}
@@ -186,13 +185,13 @@ func (k *Copy) runJob(ctx context.Context, t *throwaway) error {
 		if err != nil {
 			return false, err
 		}
-		pods, err := k.listPods(ctx, deployed.CopyLabel+"="+job.Name)
+		pods, err := k.ListPods(ctx, deployed.CopyLabel+"="+job.Name)
 		if err != nil {
 			return false, err
 		}
 		if len(pods) > 0 {
-			byAge := func(a, b core.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) }
-			newest = new(slices.MaxFunc(pods, byAge))
+			byAge := func(a, b *core.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) }
+			newest = slices.MaxFunc(pods, byAge)
 		}
 		for _, c := range job.Status.Conditions {
 			switch {
@@ -235,7 +234,7 @@ func (k *Copy) Close(ctx context.Context) error {
 		return err
 	}
 	err := poll(ctx, func() (bool, error) {
-		pods, err := k.listPods(ctx, throwawayLabel+"="+k.Target().Object)
+		pods, err := k.ListPods(ctx, throwawayLabel+"="+k.Target().Object)
 		return len(pods) == 0, err
 	})
 	if err != nil {
@@ -264,14 +263,6 @@ func (k *Copy) throwawayPod(ctx context.Context, t *throwaway) (*core.Pod, error
 		return nil, fmt.Errorf("the throwaway Pod of %s was deleted, and its data with it; run the test again", t.Name)
 	}
 	return pod, err
-}
-
-func (k *Copy) listPods(ctx context.Context, selector string) ([]core.Pod, error) {
-	list, err := objects.ListSome(ctx, k.Client().Typed.CoreV1().Pods(k.Target().Namespace).List, selector)
-	if err != nil {
-		return nil, err
-	}
-	return list.Items, nil
 }
 
 // isStuck reports whether the Pod has a container that will not start, however long one waits.

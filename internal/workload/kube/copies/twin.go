@@ -65,9 +65,7 @@ func (k *Copy) createTwin(ctx context.Context, t *twin, dryRun ...string) error 
 	if err != nil {
 		return err
 	}
-	services := objects.StoreOf(k.Client(), core.SchemeGroupVersion.WithResource("services"), k.Target().Namespace)
-	isOurs := func(objects.Object) bool { return true } // the name has the ID of the run
-	made, err := services.Create(ctx, objects.Of(fields), isOurs, dryRun...)
+	made, err := k.sourceStore("Service").Create(ctx, objects.Of(fields), isOurs, dryRun...)
 	if err != nil {
 		return fmt.Errorf("create a Service that stands in for Service %s among the copies: %w", t.Service.Name, err)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/kubernetes/sidecar"
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
 	"github.com/plimsoll/plimsoll/observer"
@@ -148,13 +149,9 @@ func (s *sidecars) awaitReady(ctx context.Context) (time.Duration, bool, error) 
 	waiting, end := context.WithCancelCause(ctx)
 	var looking sync.WaitGroup
 	looking.Go(func() {
-		for next := time.Tick(time.Second); waiting.Err() == nil; {
-			select {
-			case <-waiting.Done():
-			case <-next:
-				if why := s.pods.SidecarTrouble(); why != "" {
-					end(&sidecar.Unreadable{Why: why})
-				}
+		for sleep.For(waiting, time.Second) {
+			if why := s.pods.SidecarTrouble(); why != "" {
+				end(&sidecar.Unreadable{Why: why})
 			}
 		}
 	})

@@ -26,14 +26,12 @@ func (r *Reader) Build() string { return BuildOf(r.Initial) }
 // it differs only after a deploy.
 func BuildOf(o objects.Object) string {
 	template, _ := objects.Path{"spec", "template"}.At(runtime.DeepCopyJSON(o.Object)).(map[string]any)
-	if metadata, ok := template["metadata"].(map[string]any); ok {
-		if notes, ok := metadata["annotations"].(map[string]any); ok {
-			for _, key := range passingAnnotations {
-				delete(notes, key)
-			}
-			if len(notes) == 0 {
-				delete(metadata, "annotations")
-			}
+	if notes, ok := (objects.Path{"metadata", "annotations"}).At(template).(map[string]any); ok {
+		for _, key := range passingAnnotations {
+			delete(notes, key)
+		}
+		if len(notes) == 0 {
+			delete(template["metadata"].(map[string]any), "annotations")
 		}
 	}
 	if pod, ok := (objects.Path{"spec", "resources"}).At(template).(map[string]any); ok {

@@ -10,6 +10,7 @@ import (
 	core "k8s.io/api/core/v1"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -102,15 +103,10 @@ func guessEndpoint(spec core.PodSpec) (port int, g scenarios.Guess) {
 			return cmp.Or(p.Protocol, core.ProtocolTCP) != core.ProtocolTCP
 		})...)
 	}
-	for _, p := range ports {
-		if strings.HasPrefix(p.Name, "http") || p.Name == "web" {
-			return int(p.ContainerPort), g
-		}
-	}
-	if len(ports) > 0 {
-		return int(ports[0].ContainerPort), g
-	}
-	return 0, g
+	named, _ := lists.Find(ports, func(p core.ContainerPort) bool {
+		return strings.HasPrefix(p.Name, "http") || p.Name == "web"
+	})
+	return int(cmp.Or(named, cmp.Or(ports...)).ContainerPort), g
 }
 
 // applyProbe copies the request of an HTTP or gRPC probe into g, and returns the port of the probe.

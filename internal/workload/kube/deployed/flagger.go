@@ -1,6 +1,7 @@
 package deployed
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -49,8 +50,5 @@ func linkPrimaries(workloads, candidates []*Listed) {
 
 // Serving returns the workload whose Pods serve the users of l: Flagger's copy if there is one, and else l.
 func (l *Listed) Serving() *Listed {
-	if l.primary != nil {
-		return l.primary
-	}
-	return l
+	return cmp.Or(l.primary, l)
 }

@@ -55,7 +55,7 @@ func InstalledOf(o unstructured.Unstructured) Installed {
 // ListInstalled returns the workloads of a namespace that keep running, without Plimsoll's copies. It reads none of
 // Helm's Secrets, because Argo CD writes none. With an error, it also returns the workloads that it could list.
 func ListInstalled(ctx context.Context, c *kubernetes.Client, namespace string) (all []Installed, failure error) {
-	for _, kind := range []Kind{Deployment, StatefulSet, DaemonSet, Rollout} {
+	for _, kind := range serviceKinds() {
 		list, err := objects.ListAll(ctx, objects.StoreOf(c, kind.Resource, namespace).List)
 		if err != nil {
 			if !c.Lacks(ctx, kind.Resource, err) {

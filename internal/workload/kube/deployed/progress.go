@@ -3,6 +3,7 @@ package deployed
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 
 	core "k8s.io/api/core/v1"
@@ -68,14 +69,10 @@ func ProgressOf(t Target, o objects.Object, pods []*core.Pod, mark string) Progr
 
 // PodsWithMark returns the Pods whose TrialAnnotation equals mark, without those that have ended or are being deleted.
 func PodsWithMark(pods []*core.Pod, mark string) []*core.Pod {
-	var all []*core.Pod
-	for _, p := range pods {
-		if p.DeletionTimestamp == nil && p.Annotations[TrialAnnotation] == mark &&
-			p.Status.Phase != core.PodFailed && p.Status.Phase != core.PodSucceeded {
-			all = append(all, p)
-		}
-	}
-	return all
+	return slices.DeleteFunc(slices.Clone(pods), func(p *core.Pod) bool {
+		hasEnded := p.Status.Phase == core.PodFailed || p.Status.Phase == core.PodSucceeded
+		return hasEnded || p.DeletionTimestamp != nil || p.Annotations[TrialAnnotation] != mark
+	})
 }
 
 // Running returns the Pods that no trial has made, without those that have ended or are being deleted.

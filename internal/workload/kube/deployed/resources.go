@@ -55,8 +55,8 @@ func Inherited(spec core.PodSpec, c core.Container) scenarios.Resources {
 func requestsOfOthers(spec core.PodSpec, container string) (sum scenarios.Resources) {
 	for _, c := range SettingsIn(spec) {
 		if r := WithDefaultRequests(c.Resources); c.Container != container {
-			sum.CPURequest = sum.CPURequest + r.CPURequest
-			sum.MemoryRequest = sum.MemoryRequest + r.MemoryRequest
+			sum.CPURequest += r.CPURequest
+			sum.MemoryRequest += r.MemoryRequest
 		}
 	}
 	return sum

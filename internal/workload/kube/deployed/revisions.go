@@ -23,7 +23,7 @@ func ListRevisions(ctx context.Context, c *kubernetes.Client, t Target, o object
 	}
 	var all []objects.Object
 	for _, u := range list.Items {
-		if owner := meta.GetControllerOf(&u); owner != nil && owner.UID == o.GetUID() {
+		if meta.IsControlledBy(&u, &o) {
 			all = append(all, objects.Of(u.Object))
 		}
 	}

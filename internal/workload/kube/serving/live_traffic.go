@@ -16,6 +16,7 @@ import (
 	core "k8s.io/api/core/v1"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production/traffic"
 )
 
@@ -63,9 +64,7 @@ func (d Deployed) logOf(ctx context.Context, pod *core.Pod, container string, mo
 // metricsOf are the place that its annotations name, ports that are named for metrics, and the usual paths at the port that serves.
 func metricsOf(pod *core.Pod, served int) (all []string) {
 	add := func(port any, path string) {
-		if where := fmt.Sprint(port, "/", strings.TrimPrefix(path, "/")); !slices.Contains(all, where) {
-			all = append(all, where)
-		}
+		all = lists.AppendNew(all, fmt.Sprint(port, "/", strings.TrimPrefix(path, "/")))
 	}
 	if port, err := strconv.Atoi(pod.Annotations["prometheus.io/port"]); err == nil {
 		add(port, cmp.Or(pod.Annotations["prometheus.io/path"], "metrics"))
