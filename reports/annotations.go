@@ -36,9 +36,8 @@ func notices(r Run) []notice {
 			all = append(all, notice{"warning", name, headline(r) + ": " + r.Check.Why})
 		}
 	default:
-		result, _ := r.ended()
 		level := map[string]string{"good": "notice", "bad": "error", "doubt": "warning"}[trialsTone(r).String()]
-		all = append(all, notice{level, name, headline(r) + ": " + result.Why})
+		all = append(all, notice{level, name, headline(r) + ": " + r.result().Why})
 	}
 	for _, w := range warnings(r) {
 		all = append(all, notice{"warning", name, w})
@@ -101,18 +100,12 @@ func GitHubSummary(w io.Writer, r Run, held int64) error {
 // GitLabAnnotations writes links that GitLab shows beside a job. link is the address of report.html.
 // https://docs.gitlab.com/ci/yaml/artifacts_reports/#artifactsreportsannotations
 func GitLabAnnotations(w io.Writer, r Run, link string) error {
-	type external struct {
-		Label string `json:"label"`
-		URL   string `json:"url"`
-	}
-	type entry struct {
-		External external `json:"external_link"`
-	}
-	entries := []entry{}
+	entries := []any{}
 	if link != "" {
-		entries = append(entries, entry{external{"Plimsoll: " + clean(headline(r)), link}})
+		external := map[string]string{"label": "Plimsoll: " + clean(headline(r)), "url": link}
+		entries = append(entries, map[string]any{"external_link": external})
 	}
-	return indented(w, map[string][]entry{"plimsoll": entries})
+	return indented(w, map[string]any{"plimsoll": entries})
 }
 
 // GitLabLoad writes GitLab's load_performance report in the format of k6's summary, for the deciding trial.
@@ -122,7 +115,7 @@ func GitLabLoad(w io.Writer, r Run) error {
 	if t, ok := deciding(r); ok && t.Observation.Load != nil {
 		l := t.Observation.Load
 		ok := float64(l.Outcomes["ok"])
-		metrics["checks"] = map[string]float64{"passes": ok, "fails": float64(l.Hits) - ok, "value": ratio(ok, float64(l.Hits))}
+		metrics["checks"] = map[string]float64{"passes": ok, "fails": float64(l.Hits) - ok, "value": ok / float64(max(l.Hits, 1))}
 		metrics["http_reqs"] = map[string]float64{"count": float64(l.Hits), "rate": l.Throughput}
 		times := map[string]float64{}
 		for key, q := range map[string]float64{"med": 0.5, "p(90)": 0.9, "p(95)": 0.95, "p(99)": 0.99, "max": 1} {
@@ -133,12 +126,4 @@ func GitLabLoad(w io.Writer, r Run) error {
 		metrics["http_req_duration"], metrics["http_req_waiting"] = times, times
 	}
 	return indented(w, map[string]any{"metrics": metrics, "root_group": map[string]any{"name": "", "checks": map[string]any{}}})
-}
-
-// ratio is 0 if b is 0.
-func ratio(a, b float64) float64 {
-	if b == 0 {
-		return 0
-	}
-	return a / b
 }

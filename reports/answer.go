@@ -99,11 +99,7 @@ func evidenceTable(r Run) document.Table {
 		if a.Recommended == nil || !a.Searched {
 			continue
 		}
-		need := noFigure
-		if a.Need != nil {
-			need = a.Resource.Text(*a.Need)
-		}
-		t.Add(clean(a.Container)+" "+a.name(), need, a.change(), a.failed())
+		t.Add(clean(a.Container)+" "+a.name(), units.Or(a.Need, a.Resource.Text, noFigure), a.change(), a.failed())
 		if b := a.worst(); b != nil {
 			t.Rows[len(t.Rows)-1][3] += fmt.Sprintf(" (trial %d)", b.Trial)
 			t.Link(3, fmt.Sprintf("#trial-%d", b.Trial))

@@ -11,6 +11,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/capacity"
 	"github.com/plimsoll/plimsoll/internal/sizing/envelope"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -86,11 +87,8 @@ func capacityWhy(c capacity.Capacity) (all []string) {
 
 // sloTexts has each SLO once.
 func sloTexts(r Run) string {
-	var texts []string
-	for _, slo := range r.File.SLOs {
-		texts = lists.AppendNew(texts, slo.Text)
-	}
-	return strings.Join(texts, ", ")
+	texts := lists.Map(r.File.SLOs, func(slo scenarios.SLO) string { return slo.Text })
+	return strings.Join(lists.AppendNew(nil, texts...), ", ")
 }
 
 // startsText also has what a probe and a VPA need to know. Only a new VPA has the boost.

@@ -39,8 +39,7 @@ func boostDuration(c trial.ColdUse) string {
 }
 
 func boostSaving(r Run, c trial.ColdUse) string {
-	result, _ := r.ended()
-	request := result.Settings.Request(trial.Limit{Container: c.Container, Resource: trial.CPU})
+	request := r.result().Settings.Request(trial.Limit{Container: c.Container, Resource: trial.CPU})
 	text := fmt.Sprintf("With a start-up boost of %d times, a CPU request of %s might do instead of %s", c.Boost.Factor, trial.CPU.Text(c.WarmRequest), trial.CPU.Text(request))
 	if s, p := saving(r), r.Goal.Tuning.Prices; s != nil && p.Core > 0 {
 		text += fmt.Sprintf(", and save %s a month", money(float64(request-c.WarmRequest)/1000*p.Core*float64(s.Replicas), p))

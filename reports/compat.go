@@ -1,8 +1,8 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
@@ -47,10 +47,7 @@ func tally(r autoscaling.Report) string {
 			parts = append(parts, text)
 		}
 	}
-	if len(parts) == 0 {
-		return "no conflicts"
-	}
-	return strings.Join(parts, ", ")
+	return cmp.Or(strings.Join(parts, ", "), "no conflicts")
 }
 
 // uncheckedLines has one line per reason.
@@ -59,8 +56,8 @@ func uncheckedLines(r autoscaling.Report) []string {
 	kinds, rules := map[string][]string{}, map[string][]string{}
 	for _, u := range r.Unchecked {
 		reasons = lists.AppendNew(reasons, u.Why)
-		if kind := string(u.Kind); kind != "" && !slices.Contains(kinds[u.Why], kind) {
-			kinds[u.Why] = append(kinds[u.Why], kind)
+		if u.Kind != "" {
+			kinds[u.Why] = lists.AppendNew(kinds[u.Why], string(u.Kind))
 		}
 		rules[u.Why] = lists.AppendNew(rules[u.Why], u.Rule)
 	}

@@ -3,6 +3,8 @@ package reports
 import (
 	"slices"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -29,25 +31,20 @@ func lastOf(trials []trial.Trial, questions ...func(trial.Trial) bool) (t trial.
 	return trials[len(trials)-1], true
 }
 
+func firstError(c baseline.Check) (_ baseline.Finding, found bool) {
+	return lists.Find(c.Findings, func(f baseline.Finding) bool { return f.Error })
+}
+
 // restsOn are the trials behind the headline of a check: those of its first error, else all that did not pass, else
 // all.
 func restsOn(r Run) []int {
-	for _, f := range r.Check.Findings {
-		if f.Error {
-			return f.Trials
-		}
+	if f, found := firstError(*r.Check); found {
+		return f.Trials
 	}
-	var all, open []int
-	for _, t := range r.Trials {
-		all = append(all, t.Number)
-		if t.Verdict.Judgement != trial.Pass {
-			open = append(open, t.Number)
-		}
+	if open := slices.DeleteFunc(slices.Clone(r.Trials), passed); len(open) > 0 {
+		return numbersOf(open)
 	}
-	if len(open) > 0 {
-		return open
-	}
-	return all
+	return numbersOf(r.Trials)
 }
 
 // confirmingSoak is the last soak that passed; without one, the last trial.

@@ -11,7 +11,7 @@ import (
 
 // Differences writes a table like benchstat's: before, after, the change with its noise, p and n.
 func Differences(w io.Writer, all []baseline.Difference, style Style) error {
-	return write(w, differenceTable(all, true).Text(style.inner()))
+	return write(w, differenceTable(all, true).Text(style))
 }
 
 // DifferencesJSON writes an array in base units.

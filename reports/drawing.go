@@ -96,6 +96,14 @@ func (d *drawing) tickUp(y axis, value float64, text string) {
 	d.label("up", plotLeft-8, y.at(value)+4, text)
 }
 
+// gridLines draws a line across the plot at each value, and names the value.
+func (d *drawing) gridLines(x, y axis, text func(float64) string, values ...float64) {
+	for _, value := range values {
+		d.line("grid", x.from, y.at(value), x.to, y.at(value))
+		d.tickUp(y, value, text(value))
+	}
+}
+
 // roundSteps are at most so many multiples of 1, 2 or 5 times a power of ten, from 0 to most.
 func roundSteps(most float64, count int) []float64 {
 	step := math.Pow(10, math.Floor(math.Log10(most/float64(count))))

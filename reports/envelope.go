@@ -98,10 +98,12 @@ func choicesTable(e envelope.Envelope, limits bool) document.Table {
 			price = money(*c.Price, e.Prices)
 		}
 		if c.Capacity != nil {
-			handles, evidence, bottleneck = rateAtLeast(*c.Capacity, c.Cause), knownBy(c.Measured), clean(c.Text())
+			handles, evidence, bottleneck = rateAtLeast(*c.Capacity, c.Cause), "interpolated", clean(c.Text())
 		}
 		if soaked {
 			evidence = "soak passed"
+		} else if c.Capacity != nil && c.Measured {
+			evidence = "measured"
 		}
 		if limits {
 			t.Add(name, handles, bottleneck)
@@ -143,13 +145,6 @@ func envelopeGaps(r Run) (all []string) {
 		all = append(all, fmt.Sprintf("CPU and memory are those of container %s; the price has the others too.", e.Plan.Container))
 	}
 	return all
-}
-
-func knownBy(measured bool) string {
-	if measured {
-		return "measured"
-	}
-	return "interpolated"
 }
 
 func rateAtLeast(hits float64, cause envelope.Cause) string {
@@ -262,7 +257,7 @@ func pointsGrid(e envelope.Envelope, points []envelope.Point, one *envelope.Poin
 		g.Head[3] = "Of the ideal"
 	}
 	for _, p := range points {
-		passed, failed, share, memory := "none", "–", "–", "–"
+		passed, share := "none", noFigure
 		if p.Hits != nil {
 			passed, share = rateAtLeast(*p.Hits, p.Cause), units.Rate(*p.Hits/p.CPU.Cores())
 			if one != nil && one.Hits != nil {
@@ -275,13 +270,8 @@ func pointsGrid(e envelope.Envelope, points []envelope.Point, one *envelope.Poin
 				share += " (noise)"
 			}
 		}
-		if p.Breaks != nil {
-			failed = units.Rate(*p.Breaks)
-		}
-		if p.Memory != nil {
-			memory = units.Memory(*p.Memory)
-		}
-		g.Rows = append(g.Rows, []string{p.Shape.String(), passed, failed, share, memory, clean(p.Text())})
+		failed, memory := units.Or(p.Breaks, units.Rate, noFigure), units.Or(p.Memory, units.Memory, noFigure)
+		g.Add(p.Shape.String(), passed, failed, share, memory, clean(p.Text()))
 	}
 	return g
 }

@@ -14,12 +14,12 @@ import (
 
 // FindingsText writes each finding with its reason and what to do, then what was not checked.
 func FindingsText(w io.Writer, all []Compat, style Style) error {
-	return writeFindings(w, all, func(c Compat) string { return compatDocument(c).Text(style.inner()) })
+	return writeFindings(w, all, func(c Compat) string { return compatDocument(c).Text(style) })
 }
 
 // FindingsVerbose writes what FindingsText does, and the details.
 func FindingsVerbose(w io.Writer, all []Compat, style Style) error {
-	return writeFindings(w, all, func(c Compat) string { return compatDocument(c).Verbose(style.inner()) })
+	return writeFindings(w, all, func(c Compat) string { return compatDocument(c).Verbose(style) })
 }
 
 // FindingsWide writes what FindingsText does, with one line for each finding.
@@ -31,7 +31,7 @@ func FindingsWide(w io.Writer, all []Compat, style Style) error {
 		}
 		d := compatDocument(c)
 		d.Tables, d.Warnings = []document.Table{t}, nil
-		return d.Text(style.inner())
+		return d.Text(style)
 	})
 }
 

@@ -197,8 +197,7 @@ func (r *FleetRow) SetRun(run Run) {
 	for i := range r.Containers {
 		if c, ok := tested.Of(r.Containers[i].Name); ok {
 			memory := trial.Limit{Container: c.Container, Resource: trial.Memory}
-			e, _ := lists.Find(result.Evidence, func(e trial.Evidence) bool { return e.Limit == memory })
-			r.Containers[i].Tested, r.Containers[i].Safe = &c.Resources, e.Safe
+			r.Containers[i].Tested, r.Containers[i].Safe = &c.Resources, evidence(result, memory).Safe
 		}
 	}
 	if tested == nil || run.Check != nil || run.work().saving == nil {

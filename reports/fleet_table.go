@@ -65,13 +65,7 @@ func warningsOfRun(r Run) []string {
 
 // fleetWarnings has each text once, after the workloads that have it.
 func fleetWarnings(f Fleet) []string {
-	var texts []string
-	workloads := map[string][]string{}
-	for _, r := range f.Rows {
-		for _, text := range r.Warnings {
-			texts, workloads[text] = lists.AppendNew(texts, text), append(workloads[text], r.Workload())
-		}
-	}
+	texts, workloads := groupedTexts(f.Rows, FleetRow.Workload, func(r FleetRow) []string { return r.Warnings })
 	return lists.Map(texts, func(text string) string { return strings.Join(workloads[text], ", ") + ": " + text })
 }
 
@@ -234,12 +228,12 @@ func fleetReasons(f Fleet) []string {
 
 // FleetText writes a fleet for a terminal.
 func FleetText(w io.Writer, f Fleet, style Style) error {
-	return write(w, fleetDocument(f).Compact(style.inner()))
+	return write(w, fleetDocument(f).Compact(style))
 }
 
 // FleetVerbose writes what FleetText does, and the details.
 func FleetVerbose(w io.Writer, f Fleet, style Style) error {
-	return write(w, fleetDocument(f).Verbose(style.inner()))
+	return write(w, fleetDocument(f).Verbose(style))
 }
 
 // FleetMarkdown writes a fleet for an issue, or the summary of a pipeline.

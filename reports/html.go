@@ -41,38 +41,25 @@ type inlined struct {
 }
 
 // inline adds more scripts after those of every report.
-func inline(more ...string) (inlined, error) {
-	var all inlined
+func inline(more ...string) inlined {
+	all := inlined{Licences: []string{"uPlot 1.6.32\n\n" + asset("uplot/LICENSE")}}
 	var styles, scripts []string
 	for _, name := range []string{"uplot/uPlot.min.css", "report.css"} {
-		text, err := asset(name)
-		if err != nil {
-			return inlined{}, err
-		}
-		all.Styles = append(all.Styles, template.CSS(text))
-		styles = append(styles, hash(text))
+		all.Styles = append(all.Styles, template.CSS(asset(name)))
+		styles = append(styles, hash(asset(name)))
 	}
 	for _, name := range append([]string{"uplot/uPlot.iife.min.js", "charts.js", "report.js"}, more...) {
-		text, err := asset(name)
-		if err != nil {
-			return inlined{}, err
-		}
-		all.Scripts = append(all.Scripts, template.JS(text))
-		scripts = append(scripts, hash(text))
+		all.Scripts = append(all.Scripts, template.JS(asset(name)))
+		scripts = append(scripts, hash(asset(name)))
 	}
-	licence, err := asset("uplot/LICENSE")
-	if err != nil {
-		return inlined{}, err
-	}
-	all.Licences = []string{"uPlot 1.6.32\n\n" + licence}
 	all.Policy = fmt.Sprintf("default-src 'none'; script-src %s; style-src %s; img-src data:; base-uri 'none'; form-action 'none'",
 		strings.Join(scripts, " "), strings.Join(styles, " "))
-	return all, nil
+	return all
 }
 
-func asset(name string) (string, error) {
-	b, err := assets.ReadFile("page/" + name)
-	return string(b), err
+func asset(name string) string {
+	text, _ := assets.ReadFile("page/" + name) // it is built in
+	return string(text)
 }
 
 // hash is the source expression for text in a Content-Security-Policy.
@@ -142,14 +129,11 @@ type failure struct {
 	Kills     []killView
 }
 
-func newPage(r Run) (page, error) {
-	assets, err := inline()
-	if err != nil {
-		return page{}, err
-	}
+func newPage(r Run) (p page, err error) {
 	r.Saved = Saved{Folder: "report.json"} // a page is read later, when another run may be the latest
-	p := page{inlined: assets, Title: title(r), Subtitle: subtitle(r), Document: documentOf(r), Usage: usageDrawings(r),
-		Failures: failures(r), Setting: setting(r), Compat: newCompatView(r.Compat), Calls: newCallMap(r)}
+	p = page{inlined: inline(), Title: title(r), Subtitle: subtitle(r), Document: documentOf(r),
+		Usage: usageDrawings(r), Failures: failures(r), Setting: setting(r), Compat: newCompatView(r.Compat),
+		Calls: newCallMap(r)}
 	if leak, leaks := leakTestOf(r).Leak(); leaks && len(leak.Trials) > 0 {
 		p.Usage = []drawing{leakDrawing(r, leak)}
 		if places := placesTable(leak); len(places.Rows) > 0 {
@@ -268,8 +252,8 @@ func setting(r Run) []fact {
 	if t.MaxTrials > 0 && r.searches() {
 		all = append(all, fact{"Budget", fmt.Sprintf("%d trials, %s", t.MaxTrials, units.Time(t.MaxTime)), fmt.Sprintf("start %s, %s", t.Start, t.QoS)})
 	}
-	if f, ok := priceFact(t.Prices); ok {
-		all = append(all, f)
+	if t.Prices.Core != 0 || t.Prices.GiB != 0 {
+		all = append(all, priceFact(t.Prices))
 	}
 	return all
 }
@@ -295,12 +279,8 @@ func links(r Run, numbers ...int) []link {
 }
 
 // writePlainPage writes a page that has a document and no charts.
-func writePlainPage(w io.Writer, title, subtitle string, d document.Document) (err error) {
-	p := page{Title: title, Subtitle: subtitle, Document: d}
-	if p.inlined, err = inline(); err != nil {
-		return err
-	}
-	return writePage(w, "plain.html", p)
+func writePlainPage(w io.Writer, title, subtitle string, d document.Document) error {
+	return writePage(w, "plain.html", page{inlined: inline(), Title: title, Subtitle: subtitle, Document: d})
 }
 
 // writePage fills in the template of this name.

@@ -96,7 +96,7 @@ type requestData struct {
 
 // TogetherLine is the verdict on the trial beside autoscalers, with the deciding check.
 func TogetherLine(x autoscaling.Coexistence, style Style) string {
-	return fmt.Sprintf("with its autoscalers: %s: %s", style.apply(roleOf(x.Judgement), judgement(x.Judgement)), clean(decidingCheck(x)))
+	return fmt.Sprintf("with its autoscalers: %s: %s", style.Apply(toneOf(x.Judgement), judgement(x.Judgement)), clean(decidingCheck(x)))
 }
 
 // decidingCheck is the reason of the first check with the same judgement as the whole.
@@ -111,9 +111,7 @@ func (v *compatView) addTrial(x autoscaling.Coexistence) {
 	for _, check := range x.Checks {
 		v.Checks.Rows = append(v.Checks.Rows, []string{check.Name, judgement(check.Judgement), clean(check.Why)})
 	}
-	for i := range x.Trajectory.Suggested {
-		v.InForce = append(v.InForce, *copied(&x.Trajectory.Suggested[i]))
-	}
+	v.InForce = lists.Map(x.Trajectory.Suggested, func(p autoscaling.Patch) copyable { return *copied(&p) })
 	v.Trajectory, v.data = besideFigures(x)
 }
 
@@ -130,7 +128,9 @@ func besideFigures(x autoscaling.Coexistence) ([]figure, besideData) {
 		replicas.Rows = append(replicas.Rows, []string{clock(p.At), units.Rate(p.Offered), fmt.Sprint(p.Desired), fmt.Sprint(p.Ready), carriedText(p.Pods)})
 	}
 	replicas.Rows = changing(replicas.Rows, 2)
-	all := []figure{{Kind: "beside-replicas", Title: "Replicas with its autoscalers", Sentence: checkNamed(x, "follows"), Table: replicas}}
+	follows, _ := lists.Find(x.Checks, func(c autoscaling.Check) bool { return c.Name == "follows" })
+	all := []figure{{Kind: "beside-replicas", Title: "Replicas with its autoscalers", Table: replicas,
+		Sentence: sentence(clean(follows.Why))}}
 	for _, c := range t.Derived {
 		for _, r := range []trial.Resource{trial.CPU, trial.Memory} {
 			if f, data, ok := requestFigure(t, c, r, len(d.Requests)); ok {
@@ -193,15 +193,6 @@ func changing(rows [][]string, from int) [][]string {
 		}
 	}
 	return all
-}
-
-func checkNamed(x autoscaling.Coexistence, name string) string {
-	for _, c := range x.Checks {
-		if c.Name == name && c.Why != "" {
-			return sentence(clean(c.Why))
-		}
-	}
-	return ""
 }
 
 // carriedText has each kind of requests once: "app 340m 77Mi".

@@ -6,12 +6,14 @@ import (
 	"compress/gzip"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"html/template"
 	"math"
 	"slices"
 	"strconv"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -19,14 +21,8 @@ import (
 // packed is gzipped JSON in base64, as a JSON string: about a tenth of the size.
 func packed(v any) (template.JS, error) {
 	var b bytes.Buffer
-	z, err := gzip.NewWriterLevel(&b, gzip.BestCompression)
-	if err != nil {
-		return "", err
-	}
-	if err := json.NewEncoder(z).Encode(v); err != nil {
-		return "", err
-	}
-	if err := z.Close(); err != nil {
+	z, _ := gzip.NewWriterLevel(&b, gzip.BestCompression) // the level is valid
+	if err := errors.Join(json.NewEncoder(z).Encode(v), z.Close()); err != nil {
 		return "", err
 	}
 	return template.JS(`"` + base64.StdEncoding.EncodeToString(b.Bytes()) + `"`), nil
@@ -112,13 +108,7 @@ const (
 func newTrialData(r Run, t trial.Trial) trialData {
 	o := t.Observation
 	d := trialData{Warmup: o.Warmup.Seconds(), Skew: newSkewData(t)}
-	pick := func(value func(trial.Second) float64) column {
-		c := make(column, len(o.Seconds))
-		for i, s := range o.Seconds {
-			c[i] = value(s)
-		}
-		return c
-	}
+	pick := func(value func(trial.Second) float64) column { return lists.Map(o.Seconds, value) }
 	d.T = pick(func(s trial.Second) float64 { return s.At.Seconds() })
 	d.Offered = pick(func(s trial.Second) float64 { return s.Offered })
 	d.Throughput = pick(func(s trial.Second) float64 { return s.Throughput })

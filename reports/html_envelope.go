@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -109,10 +110,7 @@ func (d *drawing) addCells(e envelope.Envelope, x, y axis, replicas int) {
 
 // costOf has the memory that is used, without headroom.
 func costOf(e envelope.Envelope, at envelope.Estimate) float64 {
-	if at.Memory == nil {
-		return e.Cost(at.Shape, 0)
-	}
-	return e.Cost(at.Shape, *at.Memory)
+	return e.Cost(at.Shape, *cmp.Or(at.Memory, new(scenarios.Bytes)))
 }
 
 func estimateText(e envelope.Envelope, at envelope.Estimate) string {
@@ -187,10 +185,7 @@ func rateChart(f figure, points []envelope.Point, most float64, across func(enve
 	}
 	most = 1.06 * max(most, 1)
 	x, y = d.across(0, 1.04*across(points[len(points)-1])), d.up(0, most)
-	for _, rate := range roundSteps(most, 6) {
-		d.line("grid", x.from, y.at(rate), x.to, y.at(rate))
-		d.tickUp(y, rate, units.Rate(rate))
-	}
+	d.gridLines(x, y, units.Rate, roundSteps(most, 6)...)
 	for _, p := range points {
 		if p.Breaks != nil {
 			d.Marks = append(d.Marks, drawnMark{x.at(across(p)), y.at(*p.Breaks), "failed", fmt.Sprintf("%s failed at %s", p.Shape, units.Rate(*p.Breaks)), 0})

@@ -12,10 +12,9 @@ import (
 // that the first screen shows how close the verdict was. It returns "" unless a search has confirmed its values, or a
 // check has completed a soak.
 func measuredBesideSLOs(r Run) string {
-	result, _ := r.ended()
 	t, _ := deciding(r)
 	p99, isMeasured := t.Observation.Load.Quantile(0.99)
-	if !isMeasured || !t.Observation.Complete || (r.Check == nil && !(r.searches() && result.Verified)) {
+	if !isMeasured || !t.Observation.Complete || (r.Check == nil && !(r.searches() && r.result().Verified)) {
 		return ""
 	}
 	var times, others []string

@@ -322,10 +322,7 @@ func newSkewData(t trial.Trial) skewData {
 		if !ok || f.isRatio {
 			continue
 		}
-		figure := skewFigure{Name: f.name}
-		for _, v := range f.values {
-			figure.Values = append(figure.Values, 100**v/mean)
-		}
+		figure := skewFigure{f.name, lists.Map(f.values, func(v *float64) float64 { return 100 * *v / mean })}
 		for len(d.Replicas) < len(f.values) {
 			d.Replicas = append(d.Replicas, len(d.Replicas))
 		}

@@ -24,12 +24,10 @@ func HTMLLive(w io.Writer, r Run, now trial.Trial, number int) error {
 	if err != nil {
 		return fmt.Errorf("render the live page: %w", err)
 	}
-	if p.inlined, err = inline("live.js"); err != nil {
-		return fmt.Errorf("render the live page: %w", err)
-	}
+	p.inlined = inline("live.js")
 	p.Policy += "; connect-src 'self'"
 	p.Document.Verdict, p.Document.Tone, p.Document.Next, p.Usage = fmt.Sprintf("Trial %d is running", now.Number), document.Doubt, nil, nil
-	p.Live = &liveView{Page: number, What: what(r.Goal, now.Step), Reason: sentence(now.Step.Reason),
+	p.Live = &liveView{Page: number, What: StepText(r.Goal, now.Step), Reason: sentence(now.Step.Reason),
 		Figures: []figure{{Kind: "hits", Title: "Requests per second"}, {Kind: "response", Title: "Response time"}}}
 	for _, c := range now.Step.Settings {
 		name := clean(c.Container)

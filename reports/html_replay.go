@@ -60,9 +60,7 @@ func ReplayHTML(w io.Writer, r replay.Result) (err error) {
 		d.Split, d.Bound = new(r.History.Split.Unix()), r.Bound.Minutes()*r.Reactive.Later.Days
 		p.Cost, d.Costs = costFigure(r)
 	}
-	if p.inlined, err = inline("replay.js"); err != nil {
-		return err
-	}
+	p.inlined = inline("replay.js")
 	n := len(p.Scripts)
 	p.Scripts[n-2], p.Scripts[n-1] = p.Scripts[n-1], p.Scripts[n-2] // report.js begins to draw, so it comes last
 	if p.Data, err = packed(d); err != nil {

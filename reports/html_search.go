@@ -11,6 +11,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 	"github.com/plimsoll/plimsoll/trial/metric"
@@ -35,10 +36,7 @@ type chainLimit struct {
 }
 
 func chain(r Run) ([]figure, chainData) {
-	var d chainData
-	for _, t := range r.Trials {
-		d.Trials = append(d.Trials, t.Number)
-	}
+	d := chainData{Trials: numbersOf(r.Trials)}
 	var figures []figure
 	for _, a := range answersOf(r) {
 		if !a.Searched || a.kept && a.worst() == nil || len(r.Trials) == 0 {
@@ -71,6 +69,10 @@ func chain(r Run) ([]figure, chainData) {
 		d.Limits, figures = append(d.Limits, l), append(figures, f)
 	}
 	return figures, d
+}
+
+func numbersOf(trials []trial.Trial) []int {
+	return lists.Map(trials, func(t trial.Trial) int { return t.Number })
 }
 
 // blamed is the limit that a trial failed for: the one it tried, or else the verdict's; nil: none.
@@ -149,11 +151,8 @@ func ramp(r Run) ([]figure, rampData) {
 	for _, s := range first.Observation.Load.Stages {
 		d.Offered, table.Rows = append(d.Offered, s.Offered), append(table.Rows, []string{units.Rate(s.Offered)})
 	}
-	var knees []string
-	var numbers []int
-	for _, t := range chosen {
-		d.Trials, knees, numbers = append(d.Trials, newRampLine(t, &table)), append(knees, knee(t)), append(numbers, t.Number)
-	}
+	knees, numbers := lists.Map(chosen, knee), numbersOf(chosen)
+	d.Trials = lists.Map(chosen, func(t trial.Trial) rampLine { return newRampLine(t, &table) })
 	return []figure{
 		{Kind: "ramp-throughput", Title: "Throughput over offered rate", Sentence: strings.Join(knees, " "), Trials: links(r, numbers...), Table: table},
 		{Kind: "ramp-response", Title: "p50 and p99 over offered rate", Sentence: rampLatency(last), Trials: links(r, numbers...), Table: table},
@@ -271,9 +270,7 @@ func distribution(r Run) ([]figure, distributionData) {
 	for _, q := range chosen[0].Observation.Load.Response {
 		table.Rows = append(table.Rows, []string{quantileName(q.Q)})
 	}
-	var numbers []int
 	for _, t := range chosen {
-		numbers = append(numbers, t.Number)
 		name := fmt.Sprintf("trial %d, %s", t.Number, t.Step.Scenario)
 		if t.Step.Purpose == trial.Burst {
 			name += " with a burst"
@@ -287,7 +284,7 @@ func distribution(r Run) ([]figure, distributionData) {
 	}
 	d.fill(chosen)
 	return []figure{{Kind: "distribution", Title: "Response times", Sentence: distributionSentence(chosen),
-		Trials: links(r, numbers...), Table: table}}, d
+		Trials: lists.Map(chosen, linkTo), Table: table}}, d
 }
 
 // firstAndLast are the first and the last judged trial under load, or fewer.
@@ -320,7 +317,7 @@ func (d *distributionData) fill(chosen []trial.Trial) {
 		if q.Q >= 1 {
 			continue
 		}
-		d.X = append(d.X, nines(q.Q))
+		d.X = append(d.X, -math.Log10(1-q.Q))
 		for i, t := range chosen {
 			y, _ := timeAt(t.Observation.Load.Response, q.Q)
 			d.Trials[i].Time = append(d.Trials[i].Time, y)
@@ -342,8 +339,6 @@ func (d *distributionData) fromHistograms(histograms []*hdrhistogram.Histogram) 
 		}
 	}
 }
-
-func nines(q float64) float64 { return -math.Log10(1 - q) }
 
 func distributionSentence(chosen []trial.Trial) string {
 	var parts string

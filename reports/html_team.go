@@ -80,14 +80,12 @@ func newTeamRow(p trial.Proposal) teamRow {
 }
 
 // writeTeamPage writes a page that needs no network.
-func writeTeamPage(w io.Writer, p teamPage) (err error) {
+func writeTeamPage(w io.Writer, p teamPage) error {
 	p.Columns = valueColumns()
 	for _, row := range p.Rows {
 		p.Bases = lists.AppendNew(p.Bases, row.Basis)
 	}
-	if p.inlined, err = inline("team.js"); err != nil {
-		return err
-	}
+	p.inlined = inline("team.js")
 	return writePage(w, "team.html", p)
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -53,7 +54,7 @@ type killView struct {
 func newTrialView(r Run, t trial.Trial) (trialView, error) {
 	o := t.Observation
 	v := trialView{
-		Link: linkTo(t), What: what(r.Goal, t.Step), Judgement: judgement(t.Verdict.Judgement), Why: t.Verdict.Why,
+		Link: linkTo(t), What: StepText(r.Goal, t.Step), Judgement: judgement(t.Verdict.Judgement), Why: t.Verdict.Why,
 		Decision: t.Step.Reason, Facts: trialFacts(t),
 		Notes: slices.Clone(o.Notes), Settings: settingsViews(t.Step),
 		Margins: marginViews(t.Verdict), Figures: trialFigures(r, t), Uses: uses(o), Kills: killViews(t),
@@ -142,8 +143,8 @@ func trialFacts(t trial.Trial) []fact {
 func sources(o trial.Observation) string {
 	var all []string
 	for _, c := range o.Containers {
-		if from := clean(c.Source); from != "" && !slices.Contains(all, from) {
-			all = append(all, from)
+		if c.Source != "" {
+			all = lists.AppendNew(all, clean(c.Source))
 		}
 	}
 	return strings.Join(all, ", ")

@@ -73,10 +73,7 @@ func (f versionFigure) drawing(t trial.Trial, before, after []sample) drawing {
 	end := max(before[len(before)-1].at, after[len(after)-1].at)
 	x := d.across(0, end.Seconds())
 	y := d.up(0, cmp.Or(1.1*most.used, 1))
-	for _, value := range []float64{0, most.used / 2, most.used} {
-		d.line("grid", x.from, y.at(value), x.to, y.at(value))
-		d.tickUp(y, value, f.text(value))
-	}
+	d.gridLines(x, y, f.text, 0, most.used/2, most.used)
 	for _, seconds := range roundSteps(end.Seconds(), 5) {
 		d.tickAcross(x, seconds, units.Number(seconds))
 	}

@@ -62,15 +62,11 @@ func JUnit(w io.Writer, r Run) error {
 	for _, s := range all.Suites {
 		all.Tests, all.Failures, all.Skipped = all.Tests+s.Tests, all.Failures+s.Failures, all.Skipped+s.Skipped
 	}
-	if _, err := io.WriteString(w, xml.Header); err != nil {
+	text, err := xml.MarshalIndent(all, "", "  ")
+	if err != nil {
 		return err
 	}
-	e := xml.NewEncoder(w)
-	e.Indent("", "  ")
-	if err := e.Encode(all); err != nil {
-		return err
-	}
-	return write(w, "\n")
+	return write(w, xml.Header+string(text)+"\n")
 }
 
 func newSuite(name string, r Run, cases []testCase) suite {
@@ -90,7 +86,8 @@ func outcomeCases(r Run) []testCase {
 	result, ended := r.ended()
 	why, kind := result.Why, string(result.Outcome)
 	if r.Check != nil {
-		why, kind = r.Check.Why, failedRule(*r.Check)
+		failed, _ := firstError(*r.Check)
+		why, kind = r.Check.Why, string(failed.Rule)
 	}
 	outcome := testCase{Class: class, Name: "outcome", Time: seconds(0), Output: clean(why)}
 	if text := assumed(r); text != "" {
@@ -155,7 +152,7 @@ func sloCase(class string, m trial.Margin, tr trial.Trial) testCase {
 func trialCases(r Run) []testCase {
 	var cases []testCase
 	for _, t := range r.Trials {
-		name := what(r.Goal, t.Step)
+		name := StepText(r.Goal, t.Step)
 		c := testCase{Class: "plimsoll." + clean(title(r)) + ".trials", Name: fmt.Sprintf("trial %d: %s", t.Number, name),
 			Time: seconds(t.Elapsed), Output: judgement(t.Verdict.Judgement) + ": " + clean(t.Verdict.Why)}
 		switch {

@@ -8,16 +8,6 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// failedRule is the rule of the first error; empty: none.
-func failedRule(c baseline.Check) string {
-	for _, f := range c.Findings {
-		if f.Error {
-			return string(f.Rule)
-		}
-	}
-	return ""
-}
-
 // failedTrials leaves out a trial that failed if the same trial passed when repeated.
 func failedTrials(c baseline.Check) []int {
 	var all []int

@@ -132,10 +132,7 @@ func leakDrawing(r Run, leak trial.Leak) drawing {
 	top := max(slices.Max(amounts), leak.Limit)
 	x := d.across(0, end)
 	y := d.up(0, 1.1*top)
-	for _, value := range []float64{0, top / 2, top} {
-		d.line("grid", x.from, y.at(value), x.to, y.at(value))
-		d.tickUp(y, value, leak.Kind.Text(value))
-	}
+	d.gridLines(x, y, leak.Kind.Text, 0, top/2, top)
 	for _, count := range roundSteps(end, 3) {
 		d.tickAcross(x, count, units.Number(count))
 	}

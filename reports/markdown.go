@@ -43,7 +43,7 @@ func trialGrid(r Run) document.Table {
 		g.Rows = append(g.Rows, []string{"…", units.Count(hidden, "trial") + " before these", "", "see report.html"})
 	}
 	for _, t := range shown {
-		g.Rows = append(g.Rows, []string{fmt.Sprint(t.Number), what(r.Goal, t.Step), judgement(t.Verdict.Judgement), clean(t.Verdict.Why)})
+		g.Rows = append(g.Rows, []string{fmt.Sprint(t.Number), StepText(r.Goal, t.Step), judgement(t.Verdict.Judgement), clean(t.Verdict.Why)})
 	}
 	return g
 }

@@ -6,6 +6,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/ranking"
 )
 
@@ -18,11 +19,8 @@ func Name(w io.Writer, r Run) error {
 
 // ScanName writes a line like "shop deployment/web" for each workload, the most wasteful first.
 func ScanName(w io.Writer, r ranking.Ranking) error {
-	var b strings.Builder
-	for _, row := range r.BySpare {
-		b.WriteString(workloadName(row) + "\n")
-	}
-	return write(w, b.String())
+	lines := lists.Map(r.BySpare, func(row ranking.Row) string { return workloadName(row) + "\n" })
+	return write(w, strings.Join(lines, ""))
 }
 
 // FindingsName writes a line like "R3 horizontalpodautoscaler/web" for each finding.

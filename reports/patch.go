@@ -39,10 +39,9 @@ func patchOf(r Run) (containers []patched, body map[string]any, err error) {
 	if r.work().several {
 		return nil, nil, errApplication
 	}
-	result, _ := r.ended()
 	lists := map[string][]patched{}
 	for _, before := range r.Goal.Before {
-		after, ok := result.Settings.Of(before.Container)
+		after, ok := r.result().Settings.Of(before.Container)
 		if !ok || !tuned(r.Goal, before.Container) {
 			continue
 		}
@@ -244,9 +243,8 @@ func manifest(r Run) string {
 	if err != nil || r.Simulated {
 		return ""
 	}
-	result, _ := r.ended()
 	note := ""
-	if !result.Verified {
+	if !r.result().Verified {
 		note = ", not confirmed"
 	}
 	if assumed(r) != "" {

@@ -17,8 +17,7 @@ func (r Run) machine() trial.Machine {
 }
 
 func (r Run) production() *trial.Production {
-	result, _ := r.ended()
-	return cmp.Or(result.Production, r.Production)
+	return cmp.Or(r.result().Production, r.Production)
 }
 
 // surroundings name the nodes of a cluster that ran the trials, and compare the run with production.

@@ -120,7 +120,7 @@ func EvidenceOf(all ...trial.Proposal) (sentences []string) {
 
 // byText has each text once, behind the workloads that it is about.
 func byText(all []trial.Proposal, textsOf func(trial.Proposal) []string) []string {
-	texts, about := groupedTexts(all, textsOf)
+	texts, about := groupedTexts(all, proposalName, textsOf)
 	return lists.Map(texts, func(text string) string {
 		if len(all) > 1 && len(about[text]) == len(all) {
 			return "All workloads: " + clean(text)

@@ -104,9 +104,8 @@ func writeBackStep(r Run, text string) document.Step {
 
 // raisesAValue reports whether a search gives a container more than it has today.
 func raisesAValue(r Run) bool {
-	result, _ := r.ended()
 	return slices.ContainsFunc(r.Goal.Limits, func(l trial.Searched) bool {
-		request, limit := policy.Rises(r.Goal, result.Settings, r.Goal.Before, l.Limit)
+		request, limit := policy.Rises(r.Goal, r.result().Settings, r.Goal.Before, l.Limit)
 		return request || limit
 	})
 }

@@ -35,12 +35,12 @@ func ReplayManifest(w io.Writer, r replay.Result) error {
 
 // ReplayText writes a replay for a terminal, with its details.
 func ReplayText(w io.Writer, r replay.Result, style Style) error {
-	return write(w, replayDocument(r).Verbose(style.inner()))
+	return write(w, replayDocument(r).Verbose(style))
 }
 
 // ReplaySummary writes what ReplayText does, without the details.
 func ReplaySummary(w io.Writer, r replay.Result, style Style) error {
-	return write(w, replayDocument(r).Text(style.inner()))
+	return write(w, replayDocument(r).Text(style))
 }
 
 func replayDocument(r replay.Result) document.Document {

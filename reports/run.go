@@ -68,6 +68,12 @@ func (r Run) ended() (result trial.Result, ok bool) {
 	return *r.Result.Result, true
 }
 
+// result is zero if the search has not ended.
+func (r Run) result() trial.Result {
+	result, _ := r.ended()
+	return result
+}
+
 func (r Run) trial(number int) (trial.Trial, bool) {
 	return lists.Find(r.Trials, func(t trial.Trial) bool { return t.Number == number })
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -109,23 +110,16 @@ func advised(a trial.RuntimeAdvice) string {
 
 // advices say what a runtime should be set to beside the recommended limits.
 func advices(r Run) []string {
-	var all []string
-	result, _ := r.ended()
-	for _, a := range result.Advice {
-		all = append(all, advised(a))
-	}
+	all := lists.Map(r.result().Advice, advised)
 	if len(all) > 0 {
 		all = append(all, "a soak passed with these settings, at these limits")
 	}
 	return all
 }
 
-func priceFact(p scenarios.Prices) (f fact, ok bool) {
-	if p.Core == 0 && p.GiB == 0 {
-		return fact{}, false
-	}
+func priceFact(p scenarios.Prices) fact {
 	return fact{"Prices", fmt.Sprintf("%s %s a core, %s a GiB", p.Currency, units.Number(p.Core), units.Number(p.GiB)),
-		fmt.Sprintf("a month; assumes nodes with %s and %s for %d Pods", trial.CPU.Text(int64(p.NodeCPU)), units.Memory(p.NodeMemory), p.NodePods)}, true
+		fmt.Sprintf("a month; assumes nodes with %s and %s for %d Pods", trial.CPU.Text(int64(p.NodeCPU)), units.Memory(p.NodeMemory), p.NodePods)}
 }
 
 // savingField compares the recommended requests with those before, over all replicas.
@@ -233,7 +227,6 @@ func (x *reserved) count(replicas int, p scenarios.Prices) {
 	}
 }
 
-// changed adds "saves 500m of 1000m", "reserves 2Gi instead of 1Gi", or nothing.
 // changed returns the verb and the amounts of a change. Both are empty if the amount stays, or is not known.
 func changed[T ~int64](was, is *T, text func(T) string) (verb, amounts string) {
 	switch {

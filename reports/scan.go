@@ -143,12 +143,12 @@ func scanDocument(r ranking.Ranking, rows int) document.Document {
 
 // Scan writes the first workloads of each ranking for a terminal.
 func Scan(w io.Writer, r ranking.Ranking, style Style) error {
-	return write(w, scanDocument(r, scanRows).Text(style.inner()))
+	return write(w, scanDocument(r, scanRows).Text(style))
 }
 
 // ScanWide writes what Scan does, with all workloads.
 func ScanWide(w io.Writer, r ranking.Ranking, style Style) error {
-	return write(w, scanDocument(r, math.MaxInt).Text(style.inner()))
+	return write(w, scanDocument(r, math.MaxInt).Text(style))
 }
 
 // ScanJSON writes the whole ranking.

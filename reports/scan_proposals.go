@@ -76,17 +76,17 @@ func addProposals(d *document.Document, r ranking.Ranking, rows int) {
 
 // sharedWarnings has each warning once, behind the first workload that it is about.
 func sharedWarnings(all []trial.Proposal) []string {
-	texts, about := groupedTexts(all, warningTexts)
+	texts, about := groupedTexts(all, proposalName, warningTexts)
 	return lists.Map(texts, func(text string) string { return firstAndMore(about[text]) + ": " + text })
 }
 
 // groupedTexts has each text once, and the names of the workloads that have it.
-func groupedTexts(all []trial.Proposal, textsOf func(trial.Proposal) []string) (texts []string,
-	about map[string][]string) {
+func groupedTexts[T any](all []T, name func(T) string, textsOf func(T) []string,
+) (texts []string, about map[string][]string) {
 	about = map[string][]string{}
 	for _, p := range all {
 		for _, text := range textsOf(p) {
-			texts, about[text] = lists.AppendNew(texts, text), lists.AppendNew(about[text], proposalName(p))
+			texts, about[text] = lists.AppendNew(texts, text), lists.AppendNew(about[text], name(p))
 		}
 	}
 	return texts, about

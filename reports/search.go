@@ -158,9 +158,8 @@ func shortKind(kind string) string {
 
 // winningFloor says where a recommended value comes from. The results of earlier versions have no floors, and a longer reason instead.
 func winningFloor(r Run, a Answer) string {
-	result, _ := r.ended()
 	limit := trial.Limit{Container: a.Container, Resource: a.Resource}
-	switch e := evidence(result, limit); {
+	switch e := evidence(r.result(), limit); {
 	case !r.Goal.Derives(limit):
 		return "not tuned"
 	case a.Setting == "limit":

@@ -11,31 +11,18 @@ import (
 )
 
 // Role says what text means, so that a Style can colour it.
-type Role int
+type Role = document.Role
 
 const (
-	Good   = Role(document.Good)   // passed, recommended
-	Bad    = Role(document.Bad)    // failed
-	Doubt  = Role(document.Doubt)  // inconclusive, simulated, warnings
-	Strong = Role(document.Strong) // headlines
-	Faint  = Role(document.Faint)  // what may be skipped
+	Good   = document.Good   // passed, recommended
+	Bad    = document.Bad    // failed
+	Doubt  = document.Doubt  // inconclusive, simulated, warnings
+	Strong = document.Strong // headlines
+	Faint  = document.Faint  // what may be skipped
 )
 
 // Style colours text and must not change its width. nil: no colours.
-type Style func(role Role, text string) string
-
-func (s Style) apply(role Role, text string) string {
-	if s == nil || text == "" {
-		return text
-	}
-	return s(role, text)
-}
-
-func (s Style) inner() document.Style {
-	return func(role document.Role, text string) string { return s.apply(Role(role), text) }
-}
-
-func roleOf(j trial.Judgement) Role { return Role(toneOf(j)) }
+type Style = document.Style
 
 func toneOf(j trial.Judgement) document.Role {
 	switch j {
@@ -55,19 +42,19 @@ const simulatedText = "SIMULATED: a model was measured, not a real service. Do n
 func Text(w io.Writer, r Run, style Style) error {
 	d := documentOf(r)
 	if !r.searches() || r.work().several {
-		return write(w, d.Text(style.inner()))
+		return write(w, d.Text(style))
 	}
 	inCluster := r.File.Workload.Kind == scenarios.Kubernetes
 	if inCluster && changesNothing(r) {
 		d.Tables = nil
 	}
-	if text, ok := d.Short(style.inner()); ok {
+	if text, ok := d.Short(style); ok {
 		return write(w, text)
 	}
 	if inCluster {
-		return write(w, d.Brief(style.inner(), briefLines))
+		return write(w, d.Brief(style, briefLines))
 	}
-	return write(w, d.Text(style.inner()))
+	return write(w, d.Text(style))
 }
 
 // changesNothing reports whether a search has confirmed today's values, with no advice on runtimes, autoscalers or
@@ -85,7 +72,7 @@ const briefLines = 19
 func Verbose(w io.Writer, r Run, style Style) error {
 	d := documentOf(r)
 	addCompat(&d, r.Compat)
-	return write(w, d.Verbose(style.inner()))
+	return write(w, d.Verbose(style))
 }
 
 // Wide writes a line for each trial, and then what Verbose does.

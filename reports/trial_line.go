@@ -18,8 +18,8 @@ const trialColumns = 120
 
 // TrialSummary is one line with what a trial changed, its verdict, and as much of the reason as fits. A reason begins with the cause.
 func TrialSummary(goal trial.Goal, tr trial.Trial, style Style) string {
-	change := what(goal, tr.Step)
-	line := fmt.Sprintf("%3d  %-35s %s  ", tr.Number, change, style.apply(roleOf(tr.Verdict.Judgement), judgement(tr.Verdict.Judgement)))
+	change := StepText(goal, tr.Step)
+	line := fmt.Sprintf("%3d  %-35s %s  ", tr.Number, change, style.Apply(toneOf(tr.Verdict.Judgement), judgement(tr.Verdict.Judgement)))
 	why := clean(tr.Verdict.Why)
 	if tr.Verdict.Mode == trial.Thrashing { // its evidence does not fit, and does not name it
 		why = named(modes, tr.Verdict.Mode) + ": " + why
@@ -63,14 +63,14 @@ func shortened(reason string, columns int) string {
 
 // TrialLine has what a trial changed, its verdict, why, and the next step. next is nil if not known yet.
 func TrialLine(goal trial.Goal, tr trial.Trial, next *trial.Step, style Style) string {
-	line := fmt.Sprintf("%3d  %-34s %s  %s", tr.Number, what(goal, tr.Step),
-		style.apply(roleOf(tr.Verdict.Judgement), fmt.Sprintf("%-12s", judgement(tr.Verdict.Judgement))), clean(tr.Verdict.Why))
+	line := fmt.Sprintf("%3d  %-34s %s  %s", tr.Number, StepText(goal, tr.Step),
+		style.Apply(toneOf(tr.Verdict.Judgement), fmt.Sprintf("%-12s", judgement(tr.Verdict.Judgement))), clean(tr.Verdict.Why))
 	switch {
 	case next == nil:
 	case next.Result != nil:
-		line += style.apply(Faint, "  → done")
+		line += style.Apply(Faint, "  → done")
 	default:
-		line += style.apply(Faint, "  → next: "+what(goal, *next))
+		line += style.Apply(Faint, "  → next: "+StepText(goal, *next))
 	}
 	return line
 }

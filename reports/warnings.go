@@ -33,10 +33,7 @@ func warnings(r Run) []string {
 
 // actionable are the warnings of the start and of the result. Each says what to do.
 func actionable(r Run) []string {
-	if result, ended := r.ended(); ended {
-		return slices.Concat(acceptedRate(r), r.Warnings, result.Warnings)
-	}
-	return slices.Concat(acceptedRate(r), r.Warnings)
+	return slices.Concat(acceptedRate(r), r.Warnings, r.result().Warnings)
 }
 
 // acceptedRate is a warning if the user has only pressed Enter for the peak rate.
@@ -50,6 +47,5 @@ func acceptedRate(r Run) []string {
 
 // notes are worth knowing, and ask nothing of the user.
 func notes(r Run) []string {
-	result, _ := r.ended()
-	return slices.Concat(r.Notes, result.Notes)
+	return slices.Concat(r.Notes, r.result().Notes)
 }

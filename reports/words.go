@@ -70,10 +70,7 @@ func limitName(l trial.Limit) string {
 }
 
 // StepText is like "app CPU limit 100m → 200m", or the purpose of a step that changes no limit.
-func StepText(g trial.Goal, s trial.Step) string { return what(g, s) }
-
-// what is like "app CPU limit 100m → 200m", or the purpose of a step that changes no limit.
-func what(g trial.Goal, s trial.Step) string {
+func StepText(g trial.Goal, s trial.Step) string {
 	c := s.Change
 	switch {
 	case s.Replicas > 0 && s.Rate > 0 && g.Launch != nil:
@@ -180,8 +177,8 @@ func inCluster(o trial.Observation) bool { return sources(o) != "" }
 
 // measuredFrom describes the newest trial in a cluster; empty: none.
 func measuredFrom(r Run) string {
-	for i := len(r.Trials) - 1; i >= 0; i-- {
-		o := r.Trials[i].Observation
+	for _, t := range slices.Backward(r.Trials) {
+		o := t.Observation
 		if o.Load == nil || !inCluster(o) {
 			continue
 		}

@@ -93,7 +93,7 @@ func printed[T any](a *app, w io.Writer, value T, write func(io.Writer, T, repor
 }
 
 func writeDocument(w io.Writer, d document.Document, style reports.Style) error {
-	_, err := io.WriteString(w, d.Text(func(role document.Role, text string) string { return style(reports.Role(role), text) }))
+	_, err := io.WriteString(w, d.Text(style))
 	return err
 }
 

@@ -85,7 +85,7 @@ func (b brief) tables() []Table {
 }
 
 func (b brief) text(style Style) string {
-	text := line(style.apply(Doubt, b.Banner))
+	text := line(style.Apply(Doubt, b.Banner))
 	verdict := Document{Verdict: b.Verdict, Extent: b.Extent}.Text(style)
 	text += ansi.Wordwrap(verdict, widest, "") + wrapped(b.Why)
 	for _, t := range withRows(b.tables()) {

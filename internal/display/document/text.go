@@ -14,8 +14,8 @@ import (
 // Style colours text and must not change its width. nil: no colours.
 type Style func(role Role, text string) string
 
-// apply also makes the text harmless.
-func (s Style) apply(role Role, text string) string {
+// Apply returns the text in the colour of its role. It also makes the text harmless.
+func (s Style) Apply(role Role, text string) string {
 	if text = printable.Line(text); s == nil || text == "" {
 		return text
 	}
@@ -33,11 +33,11 @@ func (d Document) Text(style Style) string {
 
 // Verbose draws the details too. The next command stays at the end, where the eye is.
 func (d Document) Verbose(style Style) string {
-	verdict := style.apply(Strong, d.Verdict)
+	verdict := style.Apply(Strong, d.Verdict)
 	if d.Extent != "" && lipgloss.Width(d.Verdict+" · "+d.Extent) <= columns {
-		verdict += style.apply(Faint, " · "+d.Extent)
+		verdict += style.Apply(Faint, " · "+d.Extent)
 	}
-	parts := []string{line(style.apply(Doubt, d.Banner)), line(verdict) + lines(d.Why) + tablesText(d.Tables, style)}
+	parts := []string{line(style.Apply(Doubt, d.Banner)), line(verdict) + lines(d.Why) + tablesText(d.Tables, style)}
 	end := wrapped(d.Pods) + lines(d.Facts) + wrapped(d.Safety) + warningsText(d.Warnings, style)
 	if len(d.Details) > 0 {
 		parts, end = append(parts, end), ""
@@ -53,14 +53,14 @@ func (d Document) Verbose(style Style) string {
 }
 
 func (s Section) text(style Style) string {
-	text := line(style.apply(Strong, s.Title)) + lines(s.Lines) + warningsText(s.Warnings, style)
+	text := line(style.Apply(Strong, s.Title)) + lines(s.Lines) + warningsText(s.Warnings, style)
 	tables := tablesText(s.Tables, style)
 	if len(s.Lines)+len(s.Warnings) == 0 {
 		tables = strings.TrimPrefix(tables, "\n")
 	}
 	text += tables
 	for _, c := range s.Code {
-		text += line(style.apply(Faint, "# "+c.Label)) + lines(strings.Split(strings.TrimSuffix(c.Text, "\n"), "\n"))
+		text += line(style.Apply(Faint, "# "+c.Label)) + lines(strings.Split(strings.TrimSuffix(c.Text, "\n"), "\n"))
 	}
 	return text
 }
@@ -96,7 +96,7 @@ func (w Warning) wrapped(style Style, width int) string {
 	for _, text := range append([]string{w.Text}, w.More...) {
 		all = append(all, wrap(printable.Line(text), width-len(word))...)
 	}
-	return style.apply(w.Level.role(), word) + strings.Join(all, "\n"+strings.Repeat(" ", len(word))) + "\n"
+	return style.Apply(w.Level.role(), word) + strings.Join(all, "\n"+strings.Repeat(" ", len(word))) + "\n"
 }
 
 // wrap breaks only at spaces. Lip Gloss also breaks at hyphens, which splits flags and the names of Pods.
@@ -125,7 +125,7 @@ func stepsText(all []Step, style Style, width int) (text string) {
 			gap = "\n" + strings.Repeat(" ", len(word))
 		}
 		if text += word; s.Command != "" {
-			text += style.apply(Strong, s.Command) + gap + "# " // a comment, so that all of it can be pasted
+			text += style.Apply(Strong, s.Command) + gap + "# " // a comment, so that all of it can be pasted
 		}
 		text, word = text+printable.Line(s.Text)+"\n", "Then: "
 	}
@@ -150,15 +150,15 @@ func (t Table) Text(style Style) string {
 		}
 		return cell
 	})
-	head := lists.Map(t.Head, func(h string) string { return style.apply(Faint, strings.ToUpper(h)) })
+	head := lists.Map(t.Head, func(h string) string { return style.Apply(Faint, strings.ToUpper(h)) })
 	for i := range t.Rows {
 		drawn.Rows(t.linesOf(i, style)...)
 	}
-	text := line(style.apply(Strong, t.Title))
+	text := line(style.Apply(Strong, t.Title))
 	for row := range strings.SplitSeq(drawn.Headers(head...).Render(), "\n") {
 		text += strings.TrimRight(row, " ") + "\n"
 	}
-	return text + line(style.apply(Faint, t.Note))
+	return text + line(style.Apply(Faint, t.Note))
 }
 
 func (t Table) linesOf(row int, style Style) (rows [][]string) {
@@ -169,7 +169,7 @@ func (t Table) linesOf(row int, style Style) (rows [][]string) {
 			}
 			rows[i][column] = printable.Line(part)
 			if role, marked := t.roles[cell{row, column}]; marked {
-				rows[i][column] = style.apply(role, part)
+				rows[i][column] = style.Apply(role, part)
 			}
 		}
 	}
