@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -142,8 +143,7 @@ type NetworkSample struct {
 // Watch samples targets once a second.
 type Watch struct {
 	read func(Target) (Sample, error)
-	stop chan struct{}
-	done chan struct{}
+	stop func()
 	once sync.Once
 
 	mu     sync.Mutex
@@ -153,32 +153,19 @@ type Watch struct {
 // Start takes a sample of each target before it returns, and then one a second until Stop. A zero Sample.At becomes the
 // time of the reading.
 func Start(targets []Target, read func(Target) (Sample, error)) *Watch {
-	w := &Watch{read: read, stop: make(chan struct{}), done: make(chan struct{})}
+	w := &Watch{read: read}
 	for _, t := range targets {
 		w.series = append(w.series, Series{Target: t})
 	}
 	w.sample()
-	go func() {
-		defer close(w.done)
-		tick := time.NewTicker(interval)
-		defer tick.Stop()
-		for {
-			select {
-			case <-w.stop:
-				return
-			case <-tick.C:
-				w.sample()
-			}
-		}
-	}()
+	w.stop = sleep.Every(interval, w.sample)
 	return w
 }
 
 // Stop takes a last sample and returns all of them. Only kube.Watch needs the context.
 func (w *Watch) Stop(context.Context) []Series {
 	w.once.Do(func() {
-		close(w.stop)
-		<-w.done
+		w.stop()
 		w.sample()
 	})
 	return w.Series()

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/loadgen/wire"
 	"github.com/plimsoll/plimsoll/observer/connections"
 )
@@ -20,8 +21,8 @@ func (a *app) agentConnectionsCommand() *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			var sockets connections.Sockets
-			rows, tick := wire.NewRowWriter(unmuted(a.Out)), time.Tick(time.Second)
-			for {
+			rows := wire.NewRowWriter(unmuted(a.Out))
+			for range sleep.Ticks(c.Context(), time.Second) {
 				all, err := sockets.Opened()
 				if err != nil {
 					return err
@@ -33,12 +34,8 @@ func (a *app) agentConnectionsCommand() *cobra.Command {
 				if err != nil {
 					return err
 				}
-				select {
-				case <-c.Context().Done():
-					return nil
-				case <-tick:
-				}
 			}
+			return nil
 		},
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -47,23 +48,9 @@ func Watch(sockets func() (map[uint32]bool, error)) (stop func() []Moment) {
 		}
 	}
 	look()
-	end, done := make(chan struct{}), make(chan struct{})
-	go func() {
-		defer close(done)
-		tick := time.NewTicker(time.Second)
-		defer tick.Stop()
-		for {
-			select {
-			case <-end:
-				return
-			case <-tick.C:
-				look()
-			}
-		}
-	}()
+	end := sleep.Every(time.Second, look)
 	return func() []Moment {
-		close(end)
-		<-done
+		end()
 		return seen
 	}
 }

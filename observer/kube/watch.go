@@ -80,15 +80,8 @@ func Start(r Reading, targets func() []observer.Target) *Watch {
 	w := &Watch{reading: r, targets: targets, stop: stop, done: make(chan struct{})}
 	go func() {
 		defer close(w.done)
-		tick := time.NewTicker(r.Pace)
-		defer tick.Stop()
-		for {
+		for range sleep.Ticks(ctx, r.Pace) {
 			w.read(ctx)
-			select {
-			case <-ctx.Done():
-				return
-			case <-tick.C:
-			}
 		}
 	}()
 	return w

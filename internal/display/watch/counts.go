@@ -6,6 +6,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -41,9 +42,7 @@ func (n counts) into(h *history) {
 
 // count reads all counters, again and again.
 func (c Cluster) count(ctx context.Context, now func() []Container, out chan<- counts) {
-	tick := time.NewTicker(countEvery)
-	defer tick.Stop()
-	for {
+	for range sleep.Ticks(ctx, countEvery) {
 		n := newCounts()
 		limited, cancel := context.WithTimeout(ctx, countWithin)
 		c.readSource(limited, now(), &n)
@@ -56,11 +55,6 @@ func (c Cluster) count(ctx context.Context, now func() []Container, out chan<- c
 		case <-ctx.Done():
 			return
 		case out <- n:
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/internal/workload/local"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/observer/cgroup"
@@ -20,17 +21,11 @@ func Local(ctx context.Context, pid int, tell func(Reading)) error {
 	if err != nil {
 		return err
 	}
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
-	for h := newHistory(); ; {
-		r := readLocal(h, top)
-		tell(r)
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		}
+	h := newHistory()
+	for range sleep.Ticks(ctx, time.Second) {
+		tell(readLocal(h, top))
 	}
+	return nil
 }
 
 func readLocal(h *history, top observer.Cgroup) Reading {

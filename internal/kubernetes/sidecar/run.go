@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/observer/connections"
 )
 
@@ -39,7 +40,7 @@ func RunInEngine(ctx context.Context, container string, emit func(row []byte) er
 
 func (p *pod) run(ctx context.Context, options Options, emit func(row []byte) error) error {
 	defer p.close()
-	began, tick := time.Now(), time.Tick(time.Second)
+	began := time.Now()
 	var running *relay
 	if len(options.Relay.Routes) > 0 {
 		running = options.Relay.start(ctx, began)
@@ -47,7 +48,7 @@ func (p *pod) run(ctx context.Context, options Options, emit func(row []byte) er
 	var hosts atomic.Pointer[Hosts]
 	go lookUp(ctx, options.LookUp, &hosts)
 	var sockets connections.Sockets
-	for n := 0; ; n++ {
+	for n := range sleep.Ticks(ctx, time.Second) {
 		r := row{Readings: p.read(began), Received: p.proc.received(), Hosts: hosts.Swap(nil)}
 		switch {
 		case running != nil: // a backlog has too many connections for a row
@@ -65,12 +66,8 @@ func (p *pod) run(ctx context.Context, options Options, emit func(row []byte) er
 		if err != nil {
 			return err
 		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick:
-		}
 	}
+	return nil
 }
 
 // addConnections adds what the kernel tells of the Pod's connections.

@@ -40,11 +40,7 @@ func PollUsage(ctx context.Context, collectors []*Collector) (stop func()) {
 	stopped := make(chan struct{})
 	go func() {
 		defer close(stopped)
-		for {
-			sleep.For(ctx, usageInterval)
-			if ctx.Err() != nil {
-				return
-			}
+		for sleep.For(ctx, usageInterval) && ctx.Err() == nil {
 			for _, c := range collectors {
 				c.ReadCurrentUsage(ctx)
 			}

@@ -1,36 +1,27 @@
 package local
 
 import (
-	"sync"
 	"time"
 
 	"github.com/prometheus/procfs"
 
 	"github.com/plimsoll/plimsoll/internal/process/proc"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 )
 
 // WatchBusy reads the CPU time of this machine each second, until the function is called. That returns the share that was busy between two
 // times, 0–1; nil if it is not known.
 func WatchBusy() func(from, to time.Time) *float64 {
 	var samples []machineTime
-	var reading sync.WaitGroup
-	stop := make(chan struct{})
-	reading.Go(func() {
-		next := time.Tick(time.Second)
-		for stopped := false; !stopped; {
-			select {
-			case <-stop:
-				stopped = true
-			case <-next:
-			}
-			if stat, err := proc.Machine(); err == nil {
-				samples = append(samples, machineTimeOf(stat.CPUTotal, time.Now()))
-			}
+	sample := func() {
+		if stat, err := proc.Machine(); err == nil {
+			samples = append(samples, machineTimeOf(stat.CPUTotal, time.Now()))
 		}
-	})
+	}
+	stop := sleep.Every(time.Second, sample)
 	return func(from, to time.Time) *float64 {
-		close(stop)
-		reading.Wait()
+		stop()
+		sample()
 		return busyBetween(samples, from, to)
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/redact"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -108,10 +109,8 @@ func (r *replica) remove() error {
 // keepProbing asks whether the replica is Ready until ctx is done. After that, only a liveness probe goes on; if it fails too often
 // in a row, every container is killed.
 func (r *replica) keepProbing(ctx context.Context) {
-	tick := time.NewTicker(r.probe.Interval)
-	defer tick.Stop()
 	failures := 0
-	for {
+	for range sleep.Ticks(ctx, r.probe.Interval) {
 		unready, ready := r.state.probing()
 		if !ready || r.probe.LivenessFailures > 0 {
 			var err error
@@ -134,11 +133,6 @@ func (r *replica) keepProbing(ctx context.Context) {
 				r.killForLiveness(ctx)
 				failures = 0
 			}
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
 		}
 	}
 }
