@@ -147,9 +147,6 @@ func oomKills(samples []Sample, fresh bool) (*int64, error) {
 	if err != nil || grown == nil || !fresh {
 		return grown, err
 	}
-	var sum int64
-	for _, part := range instances(samples) {
-		sum += *part[len(part)-1].OOMKills // known: grown is
-	}
-	return &sum, nil
+	last := func(part []Sample) int64 { return *part[len(part)-1].OOMKills } // known: grown is
+	return new(lists.Sum(instances(samples), last)), nil
 }

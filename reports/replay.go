@@ -11,6 +11,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/autoscaling/replay"
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -114,13 +115,9 @@ type namedRehearsal struct {
 	*replay.Rehearsal
 }
 
-func rehearsals(r replay.Result) (all []namedRehearsal) {
-	for _, x := range []namedRehearsal{{"present", r.Present}, {"proposed", r.Proposed}, {"suggested", r.Suggested}} {
-		if x.Rehearsal != nil {
-			all = append(all, x)
-		}
-	}
-	return all
+func rehearsals(r replay.Result) []namedRehearsal {
+	all := []namedRehearsal{{"present", r.Present}, {"proposed", r.Proposed}, {"suggested", r.Suggested}}
+	return lists.Filter(all, func(x namedRehearsal) bool { return x.Rehearsal != nil })
 }
 
 // outcomeGrid also has the later days alone, since the suggested settings were fitted to the others.

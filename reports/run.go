@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"slices"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/lists"
@@ -80,14 +81,6 @@ func (r Run) trial(number int) (trial.Trial, bool) {
 
 // elapsed is the sum over all trials, and over the leak test that has followed a search.
 func (r Run) elapsed() time.Duration {
-	sum := time.Duration(0)
-	for _, t := range r.Extra {
-		if t.Step.Purpose == trial.LiveData {
-			sum += t.Elapsed
-		}
-	}
-	for _, t := range r.Trials {
-		sum += t.Elapsed
-	}
-	return sum
+	leakTest := lists.Filter(r.Extra, func(t trial.Trial) bool { return t.Step.Purpose == trial.LiveData })
+	return lists.Sum(slices.Concat(r.Trials, leakTest), func(t trial.Trial) time.Duration { return t.Elapsed })
 }

@@ -10,6 +10,8 @@ import (
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // Owner of a Pod is its controller, or the Pod itself. For a ReplicaSet it is the Deployment or Rollout, whose name is that of the
@@ -46,11 +48,8 @@ func ContainerStatuses(p *corev1.Pod) []corev1.ContainerStatus {
 }
 
 // Restarts returns the sum of the restarts of the Pod's containers.
-func Restarts(pod *corev1.Pod) (sum int32) {
-	for _, s := range ContainerStatuses(pod) {
-		sum += s.RestartCount
-	}
-	return sum
+func Restarts(pod *corev1.Pod) int32 {
+	return lists.Sum(ContainerStatuses(pod), func(s corev1.ContainerStatus) int32 { return s.RestartCount })
 }
 
 // ContainerID returns "0123" for "containerd://0123".

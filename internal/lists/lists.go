@@ -26,6 +26,24 @@ func Map[From, To any](all []From, convert func(From) To) (converted []To) {
 	return converted
 }
 
+// Filter returns the entries that match; nil if there is none.
+func Filter[T any](all []T, matches func(T) bool) (found []T) {
+	for _, x := range all {
+		if matches(x) {
+			found = append(found, x)
+		}
+	}
+	return found
+}
+
+// Sum adds up the amounts of all entries.
+func Sum[T any, N ~int | ~int32 | ~int64 | ~float64](all []T, amount func(T) N) (sum N) {
+	for _, x := range all {
+		sum += amount(x)
+	}
+	return sum
+}
+
 // Find returns the first entry that matches, or the zero value.
 func Find[T any](all []T, matches func(T) bool) (first T, found bool) {
 	if at := slices.IndexFunc(all, matches); at >= 0 {
@@ -65,9 +83,5 @@ func Each[T any](all []T, atOnce int, do func(i int, entry T) error) []error {
 
 // Mean is NaN for an empty list.
 func Mean(all []float64) float64 {
-	sum := 0.0
-	for _, v := range all {
-		sum += v
-	}
-	return sum / float64(len(all))
+	return Sum(all, func(v float64) float64 { return v }) / float64(len(all))
 }

@@ -25,6 +25,22 @@ func TestMap(t *testing.T) {
 	}
 }
 
+func TestFilter(t *testing.T) {
+	all, even := []int{1, 4, 2}, func(n int) bool { return n%2 == 0 }
+	if got := Filter(all, even); !slices.Equal(got, []int{4, 2}) || all[0] != 1 {
+		t.Errorf("got %v, and %v is left of the list", got, all)
+	}
+	if got := Filter([]int{1}, even); got != nil {
+		t.Errorf("got %#v for no match, want nil", got)
+	}
+}
+
+func TestSum(t *testing.T) {
+	if got := Sum([]string{"ab", "c"}, func(s string) int { return len(s) }); got != 3 {
+		t.Errorf("got %d, want 3", got)
+	}
+}
+
 func TestFind(t *testing.T) {
 	even := func(n int) bool { return n%2 == 0 }
 	if got, found := Find([]int{1, 4, 2}, even); got != 4 || !found {

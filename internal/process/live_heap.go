@@ -3,14 +3,13 @@ package process
 import (
 	"regexp"
 	"time"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // CountersFiles are the files that the JVMs with these /proc/PID/smaps share their counters in.
-func CountersFiles(maps string) (paths []string) {
-	for _, found := range countersFile.FindAllStringSubmatch(maps, -1) {
-		paths = append(paths, found[1])
-	}
-	return paths
+func CountersFiles(maps string) []string {
+	return lists.Map(countersFile.FindAllStringSubmatch(maps, -1), func(found []string) string { return found[1] })
 }
 
 // Heap is that of a JVM that serves users, and so may not be made to collect. Amounts are bytes.

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/process/places"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -35,9 +36,7 @@ func (g *nodeGroup) liveData() (*scenarios.Bytes, trial.UnreadHeap) {
 	if g.hasEndedOne {
 		return nil, trial.EndedBySignal
 	}
-	members := slices.DeleteFunc(slices.Clone(*g.members.Load()), func(i *inspector) bool {
-		return isClusterPrimary(i.dir)
-	})
+	members := lists.Filter(*g.members.Load(), func(i *inspector) bool { return !isClusterPrimary(i.dir) })
 	if len(members) == 0 {
 		return nil, trial.RuntimeSilent
 	}

@@ -88,10 +88,10 @@ func (r historyReader) span(step time.Duration) prometheus.Span {
 // read fails only if the series are those of several clusters.
 func (r historyReader) read(ctx context.Context, b batch) error {
 	scrape, err := r.recognise(ctx, b)
-	b = b.where(func(w *member) bool { return w.Unusable == "" })
+	b = lists.Filter(b, func(w *member) bool { return w.Unusable == "" })
 	r.readCPU(ctx, b, scrape)
 	r.readMemory(ctx, b)
-	b = b.where(func(w *member) bool { return len(w.Demands)+len(w.Failed) > 0 })
+	b = lists.Filter(b, func(w *member) bool { return len(w.Demands)+len(w.Failed) > 0 })
 	r.readKills(ctx, b)
 	r.readHeaps(ctx, b)
 	r.readMonth(ctx, b)

@@ -40,23 +40,11 @@ func batchesOf(all []*member) (batches []batch) {
 }
 
 func (b batch) fits() bool {
-	names := 0
-	for _, w := range b {
-		names += len(w.Namespace + "/" + w.Name)
-	}
+	names := lists.Sum(b, func(w *member) int { return len(w.Namespace + "/" + w.Name) })
 	return names <= batchNames && b.pods() <= batchPods
 }
 
-func (b batch) pods() (n int) {
-	for _, w := range b {
-		n += max(len(w.Pods), 1)
-	}
-	return n
-}
-
-func (b batch) where(keep func(*member) bool) batch {
-	return slices.DeleteFunc(slices.Clone(b), func(w *member) bool { return !keep(w) })
-}
+func (b batch) pods() int { return lists.Sum(b, func(w *member) int { return max(len(w.Pods), 1) }) }
 
 // podQuery has a series for each container of each Pod.
 type podQuery struct {
@@ -118,14 +106,11 @@ func (r historyReader) ask(ctx context.Context, b batch, q podQuery) map[*member
 
 func podLabels() []string { return []string{"namespace", "pod", "container"} }
 
-func (w *member) seriesAmong(all []prometheus.Series) (own []prometheus.Series) {
+func (w *member) seriesAmong(all []prometheus.Series) []prometheus.Series {
 	names := regexp.MustCompile("^" + w.podPattern() + "$")
-	for _, s := range all {
-		if s.Labels["namespace"] == w.Namespace && names.MatchString(s.Labels["pod"]) && (!w.onlyOwn || w.lists(s)) {
-			own = append(own, s)
-		}
-	}
-	return own
+	return lists.Filter(all, func(s prometheus.Series) bool {
+		return s.Labels["namespace"] == w.Namespace && names.MatchString(s.Labels["pod"]) && (!w.onlyOwn || w.lists(s))
+	})
 }
 
 // by groups the series by a label, in the order of its values.

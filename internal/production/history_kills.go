@@ -37,8 +37,8 @@ func (r historyReader) readKills(ctx context.Context, b batch) {
 				w.lacksKills(lastEndMetric)
 			}
 		}
-		r.readEnds(ctx, b.where(func(w *member) bool { return len(ends[w].series) > 0 }), prefix)
-		b = b.where(func(w *member) bool { return len(restarts[w].series)+len(ends[w].series) == 0 })
+		r.readEnds(ctx, lists.Filter(b, func(w *member) bool { return len(ends[w].series) > 0 }), prefix)
+		b = lists.Filter(b, func(w *member) bool { return len(restarts[w].series)+len(ends[w].series) == 0 })
 	}
 	for _, w := range b {
 		w.lacksKills(restartsMetric)
@@ -72,7 +72,7 @@ func (r historyReader) readEnds(ctx context.Context, b batch, prefix string) {
 	const oom = ofContainer + lastEndMetric + `{%[1]s,reason="OOMKilled"}`
 	kills := r.askState(ctx, b, prefix, "max_over_time("+oom+"[1h]) > 0"+
 		" unless on ("+stateLabels(prefix)+") changes("+ofContainer+restartsMetric+"{%[1]s}[65m]) == 0", time.Hour)
-	b = b.where(func(w *member) bool { return len(kills[w].series) > 0 })
+	b = lists.Filter(b, func(w *member) bool { return len(kills[w].series) > 0 })
 	const memoryLimits = ofContainer + limitsMetric + `{%[1]s,resource="memory"}`
 	limits := r.askState(ctx, b, prefix, "min_over_time("+memoryLimits+"[70m])", time.Hour)
 	for _, w := range b {

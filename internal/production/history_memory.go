@@ -32,9 +32,9 @@ func (r historyReader) askHours(ctx context.Context, b batch, metric string) map
 func (r historyReader) readMemory(ctx context.Context, b batch) {
 	hours := r.span(time.Hour)
 	sets := r.askHours(ctx, b, workingSet)
-	seen := b.where(func(w *member) bool { return len(sets[w].series) > 0 })
+	seen := lists.Filter(b, func(w *member) bool { return len(sets[w].series) > 0 })
 	peaks, rss := r.askHours(ctx, seen, "container_memory_max_usage_bytes"), r.askHours(ctx, seen, "container_memory_rss")
-	withoutRSS := seen.where(func(w *member) bool { return len(rss[w].series) == 0 })
+	withoutRSS := lists.Filter(seen, func(w *member) bool { return len(rss[w].series) == 0 })
 	caches := r.askHours(ctx, withoutRSS, "container_memory_cache")
 	for _, w := range b {
 		if err := r.oneClusterEver(sets[w].series); err != nil {
@@ -131,7 +131,7 @@ func (r historyReader) readHeaps(ctx context.Context, b batch) {
 		return most
 	}
 	data := ask(b, "used", withoutEden)
-	for w, sizes := range ask(b.where(func(w *member) bool { return len(data[w]) > 0 }), "committed", "") {
+	for w, sizes := range ask(lists.Filter(b, func(w *member) bool { return len(data[w]) > 0 }), "committed", "") {
 		w.Heaps = heapsOf(data[w], sizes)
 	}
 }

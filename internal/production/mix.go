@@ -61,7 +61,7 @@ func (r *Reader) Mix(ctx context.Context) (Mix, error) {
 // MixOf leaves out probes and scrapes. It is nil if no route has a path.
 func MixOf(counts map[Series]float64, probes []string) Mix {
 	var mix Mix
-	total, places := 0.0, map[Series]int{}
+	places := map[Series]int{}
 	for series, n := range counts {
 		if series.Monitoring(probes) {
 			continue
@@ -80,9 +80,7 @@ func MixOf(counts map[Series]float64, probes []string) Mix {
 	slices.SortFunc(mix, func(a, b Route) int {
 		return cmp.Or(cmp.Compare(b.Share, a.Share), cmp.Compare(a.String(), b.String()))
 	})
-	for _, r := range mix {
-		total += r.Share
-	}
+	total := lists.Sum(mix, func(r Route) float64 { return r.Share })
 	for i := range mix {
 		mix[i].Share /= total
 	}

@@ -67,10 +67,7 @@ func (r restartSeries) count() float64 {
 
 // where returns the series for which keep is true.
 func (r restartSeries) where(keep func(prometheus.Series) bool) restartSeries {
-	drop := func(s prometheus.Series) bool { return !keep(s) }
-	r.starts = slices.DeleteFunc(slices.Clone(r.starts), drop)
-	r.counters = slices.DeleteFunc(slices.Clone(r.counters), drop)
-	return r
+	return restartSeries{starts: lists.Filter(r.starts, keep), counters: lists.Filter(r.counters, keep)}
 }
 
 // oomKills returns their number, and the names of the killed containers. It has two sources: the kubelet's counter

@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // Unknown stands for a part of a name or a path that only the cluster knows.
@@ -26,17 +28,12 @@ func Glob(pattern string) func(string) bool {
 }
 
 // matching returns the files and folders of the checkout that a path with placeholders may mean.
-func (c *Checkout) matching(pattern string) (all []string) {
+func (c *Checkout) matching(pattern string) []string {
 	if name := c.Name(pattern); !Varies(name) && (!strings.ContainsAny(name, "?[{") || Exists(pattern)) {
 		return []string{pattern}
 	}
 	matches := Glob(filepath.ToSlash(Placeholder.ReplaceAllString(c.Name(pattern), Unknown)))
-	for _, path := range c.paths {
-		if matches(filepath.ToSlash(c.Name(path))) {
-			all = append(all, path)
-		}
-	}
-	return all
+	return lists.Filter(c.paths, func(path string) bool { return matches(filepath.ToSlash(c.Name(path))) })
 }
 
 // filesLike is matching for a pattern in which only two stars match slashes.

@@ -166,10 +166,8 @@ func (s *Search) carriers(r *Root, e Edits) []Object {
 // HeldBy returns the matching objects in the files of r, as Checkout.heads has them.
 func (s *Search) HeldBy(r *Root, match func(Object) bool) (all []Object) {
 	for path, surely := range r.Reads {
-		for _, o := range s.heads[s.Real(path)] {
-			if surely && match(o) {
-				all = append(all, o)
-			}
+		if surely {
+			all = append(all, lists.Filter(s.heads[s.Real(path)], match)...)
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Object) int { return strings.Compare(a.At.File, b.At.File) })

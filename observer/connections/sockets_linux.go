@@ -8,6 +8,8 @@ import (
 
 	"github.com/vishvananda/netlink/nl"
 	"golang.org/x/sys/unix"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // States of a TCP socket (include/net/tcp_states.h).
@@ -30,11 +32,9 @@ func (s *Sockets) Opened() ([]Connection, error) { return s.outgoingIn(1<<establ
 
 // Lingering returns the peers of the connections that this network namespace has opened, and closed within the last
 // minute. Such a connection may have been too short for Opened. It is missing here if the peer closed it first.
-func (s *Sockets) Lingering() (peers []netip.AddrPort, err error) {
+func (s *Sockets) Lingering() ([]netip.AddrPort, error) {
 	all, err := s.outgoingIn(1 << timeWait)
-	for _, c := range all {
-		peers = append(peers, c.To)
-	}
+	peers := lists.Map(all, func(c Connection) netip.AddrPort { return c.To })
 	slices.SortFunc(peers, netip.AddrPort.Compare)
 	return slices.Compact(peers), err
 }

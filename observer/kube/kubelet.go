@@ -164,14 +164,9 @@ func refusal(node string, reply *http.Response) error {
 }
 
 func nodesOf(targets []observer.Target) []string {
-	var all []string
-	for _, t := range targets {
-		if n := t.Pod.Node; n != "" && !slices.Contains(all, n) {
-			all = append(all, n)
-		}
-	}
+	all := lists.Map(targets, func(t observer.Target) string { return t.Pod.Node })
 	slices.Sort(all)
-	return all
+	return lists.Filter(slices.Compact(all), func(node string) bool { return node != "" })
 }
 
 // report has a node's metrics or an error.

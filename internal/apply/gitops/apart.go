@@ -9,6 +9,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/display/printable"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/yamledit"
 )
 
@@ -76,10 +77,8 @@ func linesOf(text []byte) []string {
 }
 
 // weaveOf takes all between the first and the last line that a version changes for replaced.
-func weaveOf(versions []version) (w weave) {
-	for _, text := range linesOf(versions[0].Before) {
-		w = append(w, line{text: text})
-	}
+func weaveOf(versions []version) weave {
+	w := lists.Map(linesOf(versions[0].Before), func(text string) line { return line{text: text} })
 	for i, v := range versions {
 		var old []int
 		for at, l := range w {

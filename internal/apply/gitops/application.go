@@ -66,10 +66,8 @@ func (c change) message(e sources.Edit) string {
 	return strings.TrimSpace(text)
 }
 
-func reasonsOf(p trial.Proposal) (all []string) {
-	for _, risk := range p.Risks {
-		all = append(all, "- Risk today: "+risk)
-	}
+func reasonsOf(p trial.Proposal) []string {
+	all := lists.Map(p.Risks, func(risk string) string { return "- Risk today: " + risk })
 	for _, v := range p.Values {
 		if v.New != v.Now {
 			all = append(all, fmt.Sprintf("- %s %s %s: %s", v.Container, v.Resource.Name(), v.Setting, v.Why))

@@ -10,6 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/apply"
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/render"
 )
 
@@ -30,12 +31,9 @@ func (c Config) unseenValues(ctx context.Context) []string {
 	if slices.Contains(c.Allow, apply.AllowIgnored) || !render.IsInCheckout(c.Root) {
 		return nil
 	}
-	var unseen []string
-	for _, file := range c.Values {
-		if !render.IsInCheckout(file) || len(c.ignoredAmong(ctx, []string{file})) > 0 {
-			unseen = append(unseen, file)
-		}
-	}
+	unseen := lists.Filter(c.Values, func(file string) bool {
+		return !render.IsInCheckout(file) || len(c.ignoredAmong(ctx, []string{file})) > 0
+	})
 	if n := len(c.Values); n > 0 && slices.Contains(unseen, c.Values[n-1]) {
 		c.Say("Git ignores or does not have " + filepath.Base(c.Values[n-1]) + ", so that file is not edited.")
 	}

@@ -36,12 +36,8 @@ func errorOf(all []objection) error {
 	for len(all) > 0 {
 		first := all[0]
 		isAlike := func(o objection) bool { return o.Container == first.Container && o.why == first.why }
-		var values []string
-		for _, o := range all {
-			if isAlike(o) {
-				values = append(values, "the "+o.Resource.Name()+" "+o.setting)
-			}
-		}
+		name := func(o objection) string { return "the " + o.Resource.Name() + " " + o.setting }
+		values := lists.Map(lists.Filter(all, isAlike), name)
 		verb := "stay"
 		if len(values) == 1 {
 			verb = "stays"

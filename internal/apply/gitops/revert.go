@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -118,11 +119,8 @@ func (m Merged) recorded(namespace, kind, name string, now trial.Settings) (tria
 	return nil, time.Time{}
 }
 
-func countChanges(before, after trial.Settings) (n int) {
-	for _, v := range trial.UnchangedValues(after, "") {
-		if s := (slot{Limit: v.Limit, setting: v.Setting}); s.in(before) != v.Now {
-			n++
-		}
-	}
-	return n
+func countChanges(before, after trial.Settings) int {
+	return lists.Count(trial.UnchangedValues(after, ""), func(v trial.ProposedValue) bool {
+		return slot{Limit: v.Limit, setting: v.Setting}.in(before) != v.Now
+	})
 }

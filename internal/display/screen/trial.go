@@ -136,10 +136,7 @@ func (m Trials) View() tea.View {
 func (m Trials) head() []string {
 	about := ""
 	if m.Budget > 0 {
-		spent := m.at.Sub(m.began)
-		for _, t := range m.Ended {
-			spent += t.Elapsed
-		}
+		spent := m.at.Sub(m.began) + lists.Sum(m.Ended, func(t trial.Trial) time.Duration { return t.Elapsed })
 		about = "at most " + units.Time(max(0, m.Budget-spent).Truncate(time.Second)) + " left"
 	}
 	lines := []string{apart(strong.Render(printable.Line(m.Title)), faint.Render(about), m.width)}

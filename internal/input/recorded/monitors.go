@@ -128,9 +128,7 @@ func findPeriodic(all []*mention, probes []Probe) {
 	findSteadySenders(all, probes, func(m *mention) bool { return m.path() == "/" || isProbed(probes, m.path()) })
 	toProbed := func(m *mention) bool { return m.received() && isProbed(probes, m.path()) }
 	for _, lines := range groupsOf(all, toProbed, trimmedPath) {
-		ofPath := slices.DeleteFunc(slices.Clone(probes), func(p Probe) bool {
-			return p.Path == "" || !samePath(p.Path, lines[0].path())
-		})
+		ofPath := lists.Filter(probes, func(p Probe) bool { return p.Path != "" && samePath(p.Path, lines[0].path()) })
 		takeProbesDue(lines, ofPath, all[len(all)-1].at)
 	}
 	findFollowedRedirects(all)

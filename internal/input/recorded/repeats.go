@@ -104,9 +104,7 @@ func hasStatus(m *mention) bool { return m.status != 0 }
 
 // isAnsweredIn is true if the requests that lines announce come again with a status.
 func isAnsweredIn(all, lines []*mention) bool {
-	answers := slices.DeleteFunc(slices.Clone(all), func(m *mention) bool {
-		return m.status == 0 || m.voice == lines[0].voice
-	})
+	answers := lists.Filter(all, func(m *mention) bool { return m.status != 0 && m.voice != lines[0].voice })
 	answered, _ := tally(answers, false)
 	counts, total := tally(lines, false)
 	each := mostMessages

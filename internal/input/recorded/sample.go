@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // sample holds calls chosen at random, so that what is often asked for is often in it. Each call draws a number from 0 to 1, and
@@ -39,10 +41,7 @@ func (r row) differsFrom(other row) bool {
 
 func (r row) size() int {
 	size := 200 + len(r.target) + len(r.body)
-	for _, h := range r.headers {
-		size += 48 + len(h.name) + len(h.value)
-	}
-	return size
+	return size + lists.Sum(r.headers, func(h header) int { return 48 + len(h.name) + len(h.value) })
 }
 
 func (t *Traffic) offer(k *kind, c *call) {

@@ -3,6 +3,7 @@ package agent
 import (
 	"fmt"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/loadgen"
 	"github.com/plimsoll/plimsoll/loadgen/wire"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -42,9 +43,7 @@ func largestPart(traffic scenarios.Traffic) string {
 
 func sizeOf(data *scenarios.Data) (bytes int) {
 	for _, row := range data.Rows {
-		for _, value := range row {
-			bytes += len(value)
-		}
+		bytes += lists.Sum(row, func(value string) int { return len(value) })
 	}
 	return bytes
 }

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -104,13 +105,11 @@ func limitRanges(ctx context.Context, c *kubernetes.Client, namespace string) []
 	}
 	var all []corev1.LimitRangeItem
 	for _, l := range list.Items {
-		for _, item := range l.Spec.Limits {
-			if item.Type == corev1.LimitTypeContainer || item.Type == corev1.LimitTypePod {
-				all = append(all, item)
-			}
-		}
+		all = append(all, l.Spec.Limits...)
 	}
-	return all
+	return lists.Filter(all, func(item corev1.LimitRangeItem) bool {
+		return item.Type == corev1.LimitTypeContainer || item.Type == corev1.LimitTypePod
+	})
 }
 
 // fit changes r as little as the LimitRanges demand.

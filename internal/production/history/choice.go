@@ -20,10 +20,6 @@ var (
 	errorsLabel  = regexp.MustCompile(`(status|code)\w*=~?"?[45]`)
 )
 
-func keep(all []column, wanted func(column) bool) []column {
-	return slices.DeleteFunc(slices.Clone(all), func(c column) bool { return !wanted(c) })
-}
-
 func (c column) hasReplicas() bool {
 	return replicasName.MatchString(c.title()) && !meaning.OfName(c.name, "").Requests
 }
@@ -60,7 +56,7 @@ func (t Table) choose(all []column) ([]column, error) {
 	if t.Column != "" {
 		return t.named(all)
 	}
-	if all = keep(all, func(c column) bool { return !c.hasReplicas() }); len(all) == 0 {
+	if all = lists.Filter(all, func(c column) bool { return !c.hasReplicas() }); len(all) == 0 {
 		return nil, errors.New("no column has a request rate; give a file of replicas with --replicas-csv")
 	}
 	if len(all) == 1 || t.arePods(all) {
@@ -70,7 +66,7 @@ func (t Table) choose(all []column) ([]column, error) {
 		}
 		return all, nil
 	}
-	likely := keep(all, func(c column) bool {
+	likely := lists.Filter(all, func(c column) bool {
 		n := meaning.OfName(c.name, t.workload)
 		return (n.Requests || n.Seconds > 0 || n.Has("value count total")) && t.doubt(column{c.title(), c.index, c.sheet}) == nil
 	})
@@ -89,11 +85,13 @@ func whichOf(all []column) error {
 
 // named takes Column for a name, else for a number, else for a pattern.
 func (t Table) named(all []column) ([]column, error) {
-	found := keep(all, func(c column) bool {
+	found := lists.Filter(all, func(c column) bool {
 		return strings.EqualFold(c.name, t.Column) || strings.EqualFold(c.title(), t.Column)
 	})
 	if len(found) == 0 {
-		found = keep(all, func(c column) bool { return strconv.Itoa(c.index+1) == t.Column || c.sheet.name(c.index) == t.Column })
+		found = lists.Filter(all, func(c column) bool {
+			return strconv.Itoa(c.index+1) == t.Column || c.sheet.name(c.index) == t.Column
+		})
 	}
 	if len(found) == 1 || t.arePods(found) {
 		return found, nil
@@ -102,11 +100,12 @@ func (t Table) named(all []column) ([]column, error) {
 	if err != nil || !strings.Contains(t.Column, "*") {
 		return nil, whichOf(all)
 	}
-	if found = keep(all, func(c column) bool { return pattern.MatchString(c.name) && !c.hasReplicas() }); len(found) == 0 {
+	found = lists.Filter(all, func(c column) bool { return pattern.MatchString(c.name) && !c.hasReplicas() })
+	if len(found) == 0 {
 		return nil, whichOf(all)
 	}
-	sums := keep(found, func(c column) bool { return slices.Contains([]string{"total", "sum", "all"}, strings.ToLower(c.name)) })
-	if len(sums) > 0 && len(found) > 1 {
+	isSum := func(c column) bool { return slices.Contains([]string{"total", "sum", "all"}, strings.ToLower(c.name)) }
+	if sums := lists.Filter(found, isSum); len(sums) > 0 && len(found) > 1 {
 		return nil, fmt.Errorf("the column %s seems to be the sum of the others; name it alone with --column", listed(sums))
 	}
 	return found, nil

@@ -9,6 +9,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling/replay"
 	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // Table is what the user says about a CSV file; all of it may be empty.
@@ -63,7 +64,7 @@ func (t Table) parse(text []byte, onlyReplicas bool) (h replay.History, err erro
 	if err != nil {
 		return h, err
 	}
-	replicas := keep(all, func(c column) bool { return c.hasReplicas() && !boundName.MatchString(c.name) })
+	replicas := lists.Filter(all, func(c column) bool { return c.hasReplicas() && !boundName.MatchString(c.name) })
 	if onlyReplicas && len(all) == 1 {
 		replicas = all
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -18,11 +19,7 @@ func (e *Evidence) Facts() (all []trial.LiveUse) {
 
 func (e *Evidence) factsOf(l trial.Limit) (all []trial.LiveUse) {
 	add := func(uses ...trial.LiveUse) {
-		for _, use := range uses {
-			if use.Amount > 0 {
-				all = append(all, use)
-			}
-		}
+		all = append(all, lists.Filter(uses, func(use trial.LiveUse) bool { return use.Amount > 0 })...)
 	}
 	unknown := func(kind trial.LiveKind, why string) {
 		if why != "" {

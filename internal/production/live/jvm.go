@@ -2,9 +2,9 @@ package live
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -68,9 +68,7 @@ func (e *Evidence) addHeapData(l trial.Limit, h Heap) {
 }
 
 func (e *Evidence) memoryOf(h Heap) trial.Limit {
-	tuned := slices.DeleteFunc(slices.Clone(e.Goal.Limits), func(l trial.Searched) bool {
-		return l.Resource != trial.Memory
-	})
+	tuned := lists.Filter(e.Goal.Limits, func(l trial.Searched) bool { return l.Resource == trial.Memory })
 	if h.Container == "" && len(tuned) == 1 {
 		return tuned[0].Limit
 	}

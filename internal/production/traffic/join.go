@@ -125,11 +125,8 @@ func sharing(routes []recorded.Route, sum float64) []recorded.Route {
 	})
 }
 
-func shareOf(routes []recorded.Route) (sum float64) {
-	for _, r := range routes {
-		sum += r.Share
-	}
-	return sum
+func shareOf(routes []recorded.Route) float64 {
+	return lists.Sum(routes, func(r recorded.Route) float64 { return r.Share })
 }
 
 // withParts gives r the targets of the parts that are asked and answered as the busiest is.

@@ -126,12 +126,9 @@ func goesTo(h scenarios.Hit, r recorded.Route) bool {
 // it shares the same idle work among more requests. These count in its favour, unless it is known to lack data.
 func (s Seen) otherCPU(c Copy) string {
 	liveRate, lacksData := s.Lately/float64(max(s.Pods, 1)), len(c.EmptyVolumes) > 0
-	var covered float64
-	for _, r := range s.Routes {
-		if slices.ContainsFunc(c.Hits, func(h scenarios.Hit) bool { return r.Unsent == "" && goesTo(h, r) }) {
-			covered += r.Share
-		}
-	}
+	covered := shareOf(lists.Filter(s.Routes, func(r recorded.Route) bool {
+		return r.Unsent == "" && slices.ContainsFunc(c.Hits, func(h scenarios.Hit) bool { return goesTo(h, r) })
+	}))
 	if c.Cores == 0 || c.Rate == 0 || liveRate == 0 || covered < production.EnoughCovered && !lacksData {
 		return ""
 	}

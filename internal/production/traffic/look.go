@@ -12,6 +12,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/input/recorded"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -78,9 +79,7 @@ func (w Workload) Look(ctx context.Context) Seen {
 		highest, lately := logs.Rates(time.Now())
 		logged = &rates{all * highest, all * lately, all * logs.MeanRate(time.Now()), s.Over}
 	}
-	for _, r := range s.Routes {
-		s.unusual += r.Unusual
-	}
+	s.unusual = lists.Sum(s.Routes, func(r recorded.Route) float64 { return r.Unusual })
 
 	m, peak, err := w.fromPrometheus(ctx)
 	if err != nil {
@@ -167,13 +166,8 @@ func (s *Seen) chooseSent() {
 }
 
 // Covered is the share of production's requests whose routes are sent.
-func (s Seen) Covered() (share float64) {
-	for _, r := range s.Routes {
-		if r.Unsent == "" {
-			share += r.Share
-		}
-	}
-	return min(share, 1)
+func (s Seen) Covered() float64 {
+	return min(shareOf(lists.Filter(s.Routes, func(r recorded.Route) bool { return r.Unsent == "" })), 1)
 }
 
 // fromPrometheus may return a peak with an error: its metric has no routes.

@@ -13,10 +13,7 @@ import (
 // Saved has the routes of a learned file, so that they can be fitted to the copy. The run that wrote it may have ended
 // at its question. A write was added by the user, and is never left out.
 func Saved(hits []scenarios.Hit) (s Seen) {
-	all := 0.0
-	for _, h := range hits {
-		all += h.Weight
-	}
+	all := weightOf(hits)
 	for _, h := range hits {
 		if !recorded.Reads(h.Method) {
 			continue
@@ -52,4 +49,8 @@ func (s Seen) Fitted(hits []scenarios.Hit) (kept []scenarios.Hit) {
 		}
 	}
 	return kept
+}
+
+func weightOf(hits []scenarios.Hit) float64 {
+	return lists.Sum(hits, func(h scenarios.Hit) float64 { return h.Weight })
 }

@@ -58,10 +58,7 @@ func (s Seen) Text(object string) string {
 // Listed has a line for every hit, with its share and its data file. Below it are the names that the hit has in
 // place of a parameter, and those of its query: an action could hide among them.
 func Listed(hits []scenarios.Hit) (lines []string) {
-	all := 0.0
-	for _, h := range hits {
-		all += h.Weight
-	}
+	all := weightOf(hits)
 	for _, h := range hits {
 		line := fmt.Sprintf("%6s  %s", units.Percent(h.Weight/all), h.Route())
 		if h.Data == nil {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/owners"
 	"github.com/plimsoll/plimsoll/internal/session"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
@@ -139,13 +140,10 @@ func (r *batch) share(m member, own, earlier time.Duration) (budget time.Duratio
 }
 
 // trialTime is what the trials of the latest search in d took; 0 if its log can't be read, which the session then reports.
-func trialTime(d reportdir.Dir) (sum time.Duration) {
+func trialTime(d reportdir.Dir) time.Duration {
 	path, _ := d.LatestLog(func(string) {}, func(runlog.Command) bool { return true })
 	log, _ := runlog.Open(path)
-	for _, t := range log.Trials {
-		sum += t.Elapsed
-	}
-	return sum
+	return lists.Sum(log.Trials, func(t trial.Trial) time.Duration { return t.Elapsed })
 }
 
 // conclude gives row its state. cut: the session had less than its own budget; stopped: the fleet's time or a person ended it.

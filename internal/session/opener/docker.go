@@ -14,6 +14,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/allow"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/session/cluster"
 	"github.com/plimsoll/plimsoll/internal/session/runner"
 	"github.com/plimsoll/plimsoll/internal/session/testbed"
@@ -114,10 +115,8 @@ func dockerPlan(
 	host string, source *types.Project, file scenarios.File, p Plan,
 	originals map[string]*compose.Original, risks []compose.Risk, hosts containerHosts,
 ) string {
-	var tested, copied, warnings []string
-	for _, c := range file.Workload.Containers {
-		tested = append(tested, c.Name)
-	}
+	var copied []string
+	tested := lists.Map(file.Workload.Containers, func(c scenarios.Container) string { return c.Name })
 	starts := strings.Join(tested, ", ")
 	if others := slices.DeleteFunc(source.ServiceNames(), func(name string) bool { return slices.Contains(tested, name) }); len(others) > 0 {
 		starts += "; not measured: " + strings.Join(others, ", ")
@@ -125,9 +124,7 @@ func dockerPlan(
 	for _, o := range originals {
 		copied = append(copied, o.Name)
 	}
-	for _, r := range risks {
-		warnings = append(warnings, r.Text)
-	}
+	warnings := lists.Map(risks, func(r compose.Risk) string { return r.Text })
 	return cluster.EnginePlan(host, [][3]string{{"reads", strings.Join(file.Workload.Compose, ", ")}, {"starts", starts},
 		{"skips", strings.Join(source.DisabledServiceNames(), ", "), ". If the test needs such a service, add --with NAME"},
 		{"copies", strings.Join(slices.Sorted(slices.Values(copied)), ", "), "; the trials write only to the copies"},

@@ -139,9 +139,7 @@ func rootKustomization(path string) string {
 func (c Config) readFolder(ctx context.Context, folder string, request Request) (contents, error) {
 	t := readTree(folder)
 	workloads := wanted(t.Objects, request.Object)
-	own := slices.DeleteFunc(slices.Clone(workloads), func(o manifest.Object) bool {
-		return subfolderOf(folder, o) != ""
-	})
+	own := lists.Filter(workloads, func(o manifest.Object) bool { return subfolderOf(folder, o) == "" })
 	var unrendered error
 	if len(own) == 0 && (len(workloads) == 0 || len(t.rendered) > 0) {
 		var places []place

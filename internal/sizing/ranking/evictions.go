@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
 
@@ -22,9 +23,7 @@ type Eviction struct {
 
 // evictionDanger is one for all recent evictions of a workload, with the figures of the Pod that used most.
 func evictionDanger(w Workload, at time.Time) (Danger, bool) {
-	recent := slices.DeleteFunc(slices.Clone(w.Evictions), func(e Eviction) bool {
-		return e.At != nil && at.Sub(*e.At) > recentKill
-	})
+	recent := lists.Filter(w.Evictions, func(e Eviction) bool { return e.At == nil || at.Sub(*e.At) <= recentKill })
 	if len(recent) == 0 {
 		return Danger{}, false
 	}

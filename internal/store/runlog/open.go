@@ -6,6 +6,7 @@ import (
 	"os"
 
 	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // Open reads the log at path without locking it. It returns ErrEmpty, errNewerFormat, a *damageError or a read error. A damaged last
@@ -81,9 +82,5 @@ func Parse(log []byte) (Contents, error) {
 }
 
 func offset(payloads [][]byte) int64 {
-	sum := int64(0)
-	for _, p := range payloads {
-		sum += headSize + int64(len(p))
-	}
-	return sum
+	return lists.Sum(payloads, func(p []byte) int64 { return headSize + int64(len(p)) })
 }

@@ -2,12 +2,12 @@ package kube
 
 import (
 	"context"
-	"slices"
 
 	core "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -18,10 +18,8 @@ import (
 // the API server still refuses values that exceed their bounds.
 func (k *Kube) Ranges(ctx context.Context) []trial.Range {
 	t := k.Template()
-	tuned := slices.DeleteFunc(slices.Clone(k.File().Workload.Containers), func(c scenarios.Container) bool {
-		return !c.Tune
-	})
-	all := deployed.RangesWithinPod(t.Spec, int64(len(tuned)))
+	tuned := lists.Count(k.File().Workload.Containers, func(c scenarios.Container) bool { return c.Tune })
+	all := deployed.RangesWithinPod(t.Spec, int64(tuned))
 	if list, err := objects.ListAll(ctx, k.client.Typed.CoreV1().LimitRanges(k.target.Namespace).List); err == nil {
 		for _, l := range list.Items {
 			for _, item := range l.Spec.Limits {

@@ -62,12 +62,7 @@ func startWatch(ctx context.Context, c *kubernetes.Client, o objects.Object, tar
 	w := &watch{target: target, stop: stop, object: o, pods: map[types.UID]*core.Pod{},
 		started: map[types.UID]time.Time{}, tracker: kube.NewTracker(), changed: make(chan struct{})}
 	object, pods := w.feeds(c, selector)
-	all := []feed{object, pods}
-	for _, f := range w.extras(c) {
-		if f.allowed(ctx) {
-			all = append(all, f)
-		}
-	}
+	all := append([]feed{object, pods}, lists.Filter(w.extras(c), func(f feed) bool { return f.allowed(ctx) })...)
 	var synced []cache.InformerSynced
 	var first cache.SharedIndexInformer
 	for _, f := range all {

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -164,10 +165,7 @@ func (l *Local) stop(ctx context.Context) error {
 	for _, r := range l.replicas {
 		r.term()
 	}
-	var errs []error
-	for _, r := range l.replicas {
-		errs = append(errs, r.stop(ctx))
-	}
+	errs := lists.Map(l.replicas, func(r *replica) error { return r.stop(ctx) })
 	ended := errors.Join(errs...) == nil
 	for _, r := range l.replicas {
 		for _, c := range r.containers {

@@ -128,12 +128,9 @@ func (s *search) changeContainer(c *changer, settings trial.ContainerSettings) e
 	name := settings.Container
 	container := render.ContainerPath(c.Value, name)
 	resources, before := container.To("resources"), c.Value
-	var searched []trial.Resource
-	for _, r := range []trial.Resource{trial.CPU, trial.Memory} {
-		if slices.Contains(s.want.Limits, trial.Limit{Container: name, Resource: r}) {
-			searched = append(searched, r)
-		}
-	}
+	searched := lists.Filter([]trial.Resource{trial.CPU, trial.Memory}, func(r trial.Resource) bool {
+		return slices.Contains(s.want.Limits, trial.Limit{Container: name, Resource: r})
+	})
 	for _, bound := range []string{"request", "limit"} {
 		for _, r := range searched {
 			var value any = amount(settings, bound, r)

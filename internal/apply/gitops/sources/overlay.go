@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/render"
 	"github.com/plimsoll/plimsoll/internal/yamledit"
 )
@@ -79,11 +80,9 @@ func (s *search) piecesIn(k piece, folder string, e render.Edits, of render.Obje
 				found = s.piecesOfFile(e, file)
 			}
 			target := render.Get(entry, "target")
-			for _, p := range found {
-				if about(p.value, target) && (!s.IsDraft || s.isLikely(p.names(target), folder, of)) {
-					all = append(all, p)
-				}
-			}
+			all = append(all, lists.Filter(found, func(p piece) bool {
+				return about(p.value, target) && (!s.IsDraft || s.isLikely(p.names(target), folder, of))
+			})...)
 		}
 	}
 	slices.Reverse(all)

@@ -12,6 +12,7 @@ import (
 	resources "k8s.io/component-helpers/resource"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -94,10 +95,9 @@ func (a *Application) quotaNeeds(ctx context.Context, loadPods int) (sum core.Re
 // shareSpare appends to ranges an upper bound on resource r for each container of each copy: today's limit plus an
 // equal share of spare, which is divided among the containers of all Pods.
 func (a *Application) shareSpare(ranges [][]trial.Range, today []trial.Settings, r trial.Resource, spare int64) {
-	containers := 0
-	for _, k := range a.copies {
-		containers += k.File().Workload.Replicas * len(k.File().Workload.Containers)
-	}
+	containers := lists.Sum(a.copies, func(k *Copy) int {
+		return k.File().Workload.Replicas * len(k.File().Workload.Containers)
+	})
 	for i, k := range a.copies {
 		for _, c := range k.File().Workload.Containers {
 			most := today[i].Limit(trial.Limit{Container: c.Name, Resource: r}) + spare/int64(containers)

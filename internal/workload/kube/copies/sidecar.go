@@ -158,9 +158,7 @@ func withSidecars(now, plain core.PodSpec, s Sidecars) core.PodSpec {
 // allows.
 func (k *Copy) SharesPodLimit(raised bool) bool {
 	spec := k.Pod().Spec
-	tuned := slices.DeleteFunc(slices.Clone(k.File().Workload.Containers), func(c scenarios.Container) bool {
-		return !c.Tune || !raised
-	})
+	tuned := lists.Filter(k.File().Workload.Containers, func(c scenarios.Container) bool { return c.Tune && raised })
 	pod := trial.Settings{{Resources: deployed.PodLevelResources(spec)}}
 	ranges := deployed.RangesWithinPod(spec, int64(len(tuned)))
 	for _, resource := range []trial.Resource{trial.CPU, trial.Memory} {

@@ -208,9 +208,7 @@ func (k *Copy) describeSecret(source deployed.BroughtSource, inUse []string) {
 			text = "the test takes " + strings.Join(source.Replaced, ", ") + " of Secret " + source.GetName() +
 				" from the manifests, and any other key from the namespace"
 		}
-		added := slices.DeleteFunc(slices.Clone(source.Keys), func(key string) bool {
-			return slices.Contains(source.Replaced, key)
-		})
+		added := lists.Filter(source.Keys, func(key string) bool { return !slices.Contains(source.Replaced, key) })
 		if len(added) > 0 {
 			text += "; the manifests add " + strings.Join(added, ", ")
 		}

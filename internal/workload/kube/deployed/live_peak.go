@@ -12,6 +12,7 @@ import (
 
 	core "k8s.io/api/core/v1"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/production/live"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -128,9 +129,7 @@ func (r *Reader) workingSets(ctx context.Context, container string) map[string]i
 // podsToAsk returns at most mostPeaks Pods in which the container runs: first the oldest Pod, and then the Pods in
 // which the container uses the most memory.
 func podsToAsk(pods []*core.Pod, container string, used map[string]int64) []*core.Pod {
-	pods = slices.DeleteFunc(slices.Clone(pods), func(p *core.Pod) bool {
-		return ContainerStatus(p, container).State.Running == nil
-	})
+	pods = lists.Filter(pods, func(p *core.Pod) bool { return ContainerStatus(p, container).State.Running != nil })
 	if len(pods) == 0 {
 		return nil
 	}

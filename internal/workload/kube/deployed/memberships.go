@@ -51,9 +51,7 @@ var (
 // or an argument wins over all settings. A switch in a file covers only that file, and only if the file has one
 // document, because the others may be for profiles that are not active.
 func (m membership) shownBy(options []option) (place string, found bool) {
-	off := slices.DeleteFunc(slices.Clone(options), func(o option) bool {
-		return !isOff(o.value) || !m.switches.MatchString(o.name)
-	})
+	off := lists.Filter(options, func(o option) bool { return isOff(o.value) && m.switches.MatchString(o.name) })
 	sign, found := lists.Find(options, func(o option) bool {
 		covers := func(s option) bool {
 			return s.setting.volume == "" || (s.setting == o.setting && !strings.Contains(s.setting.value, "\n---"))

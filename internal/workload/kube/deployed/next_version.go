@@ -18,6 +18,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
 	"github.com/plimsoll/plimsoll/internal/kubernetes/objects"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // NextVersion is a version of a workload that is not deployed yet. The copy runs this version in place of the
@@ -120,9 +121,7 @@ func (v *NextVersion) objectsOfKind(kind string) []unstructured.Unstructured {
 	if v == nil {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(v.Others), func(o unstructured.Unstructured) bool {
-		return o.GetKind() != kind
-	})
+	return lists.Filter(v.Others, func(o unstructured.Unstructured) bool { return o.GetKind() == kind })
 }
 
 // objectsOfResource returns the objects of one resource that the manifests bring. The version may be nil.
