@@ -60,28 +60,21 @@ func (b Batch) headline() string {
 	default:
 		return "Nothing to verify: no workload's revisions show a recent change of requests or limits"
 	}
-	counts := map[Verdict]int{}
-	for _, v := range b.Workloads {
-		counts[v.Verdict]++
-	}
 	var parts []string
 	for _, verdict := range worstFirst() {
-		if words := map[Verdict]string{Undo: "to undo", Raise: "to raise", Holds: "holding"}; counts[verdict] > 0 {
-			parts = append(parts, fmt.Sprint(counts[verdict], " ", cmp.Or(words[verdict], verdict.words())))
+		n := lists.Count(b.Workloads, func(v Verified) bool { return v.Verdict == verdict })
+		if words := map[Verdict]string{Undo: "to undo", Raise: "to raise", Holds: "holding"}; n > 0 {
+			parts = append(parts, fmt.Sprint(n, " ", cmp.Or(words[verdict], verdict.words())))
 		}
 	}
 	return units.Count(len(b.Workloads), "changed workload") + ": " + strings.Join(parts, ", ")
 }
 
 func (b Batch) facts() []string {
-	var unpriced, withoutSLOs, logs, lines int
+	unpriced := lists.Count(b.Workloads, func(v Verified) bool { return v.Saved == nil })
+	withoutSLOs := lists.Count(b.Workloads, func(v Verified) bool { return v.noSLOs })
+	var logs, lines int
 	for _, v := range b.Workloads {
-		if v.Saved == nil {
-			unpriced++
-		}
-		if v.noSLOs {
-			withoutSLOs++
-		}
 		if v.log.Pods > 0 && v.log.Unread == "" {
 			logs, lines = logs+1, lines+v.log.Read
 		}

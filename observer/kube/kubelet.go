@@ -137,11 +137,8 @@ func (k *Kubelets) ahead(node string, sent, received time.Time, date string) (ah
 	if k.clocks == nil {
 		k.clocks = map[string]*clock.Clock{}
 	}
-	c := k.clocks[node]
-	if c == nil {
-		c = &clock.Clock{}
-		k.clocks[node] = c
-	}
+	c := cmp.Or(k.clocks[node], &clock.Clock{})
+	k.clocks[node] = c
 	if at, err := http.ParseTime(date); err == nil {
 		c.Exchange(at, time.Second, sent, received)
 	}

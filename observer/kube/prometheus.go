@@ -66,12 +66,7 @@ func (p *Prometheus) Note() string {
 // Place implements Source.
 func (p *Prometheus) Place() *trial.Place { return nil }
 
-func (p *Prometheus) scrape() time.Duration {
-	if p.Scrape > 0 {
-		return p.Scrape
-	}
-	return defaultScrape
-}
+func (p *Prometheus) scrape() time.Duration { return cmp.Or(max(p.Scrape, 0), defaultScrape) }
 
 // kubeletScrape may differ from the interval of the user's own series.
 func (p *Prometheus) kubeletScrape() time.Duration {

@@ -3,7 +3,6 @@ package gitops
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -12,6 +11,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/apply"
 	"github.com/plimsoll/plimsoll/internal/apply/gitops/sources"
 	"github.com/plimsoll/plimsoll/internal/fault"
+	"github.com/plimsoll/plimsoll/internal/render"
 )
 
 // checkGenerated leaves a file that the next build would overwrite.
@@ -46,7 +46,7 @@ func signOfGenerator(root string, f sources.File) string {
 		project, built = strings.CutSuffix("/"+f.Path, "/kustomization.yaml")
 	}
 	bundle := path.Join(".", project, "jsonnetfile.json")
-	if _, err := os.Stat(filepath.Join(root, bundle)); built && err == nil {
+	if built && render.Exists(filepath.Join(root, bundle)) {
 		return "it belongs to the Jsonnet project of " + bundle
 	}
 	return ""

@@ -73,18 +73,13 @@ func WhyNoAccount(ctx context.Context, c *kubernetes.Client, namespace, name str
 	return err.Error()
 }
 
-// accountManifests are the ServiceAccounts of reader and guard in a namespace, with their bindings. roles are the ClusterRoles that these name.
-func accountManifests(namespace string) (manifests string, roles []string) {
-	reader, guard := readerAccount(), guardAccount()
-	return reader.manifests(namespace) + guard.manifests(namespace), []string{reader.role, guard.role}
-}
-
 // AccountObjects returns the accounts of a namespace, with their bindings and their ClusterRoles.
 func AccountObjects(namespace string) ([]unstructured.Unstructured, error) {
-	accounts, roles := accountManifests(namespace)
+	reader, guard := readerAccount(), guardAccount()
+	accounts := reader.manifests(namespace) + guard.manifests(namespace)
 	all, err := snapshot.Documents("rbac.yaml", []byte(deploy.RBAC+accounts))
 	return slices.DeleteFunc(all, func(o unstructured.Unstructured) bool {
-		return o.GetKind() == "ClusterRole" && !slices.Contains(roles, o.GetName())
+		return o.GetKind() == "ClusterRole" && o.GetName() != reader.role && o.GetName() != guard.role
 	}), err
 }
 

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/observer/kube"
 )
@@ -46,19 +47,14 @@ func NewReader(job ReadJob, wanted kube.Filter, insecure bool) *Reader {
 func (r *Reader) Read(ctx context.Context, targets []observer.Target) ([]kube.Row, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	fresh := r.ended()
-	for _, t := range targets {
-		if t.Pod.Node != "" && t.Pod.NodeIP != "" && r.nodes[t.Pod.Node] != t.Pod.NodeIP {
-			fresh = true
-		}
-	}
+	placed := lists.Filter(targets, func(t observer.Target) bool { return t.Pod.Node != "" && t.Pod.NodeIP != "" })
+	isNew := func(t observer.Target) bool { return r.nodes[t.Pod.Node] != t.Pod.NodeIP }
+	fresh := r.ended() || slices.ContainsFunc(placed, isNew)
 	if fresh {
 		// Pods may come back to a node, unless it is gone.
 		maps.DeleteFunc(r.nodes, func(node, _ string) bool { return !r.Answers(node) })
-		for _, t := range targets {
-			if t.Pod.Node != "" && t.Pod.NodeIP != "" {
-				r.nodes[t.Pod.Node] = t.Pod.NodeIP
-			}
+		for _, t := range placed {
+			r.nodes[t.Pod.Node] = t.Pod.NodeIP
 		}
 	}
 	if fresh && len(r.nodes) > 0 {

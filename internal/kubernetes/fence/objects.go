@@ -11,6 +11,8 @@ import (
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/plimsoll/plimsoll/internal/kubernetes"
 )
 
 const (
@@ -100,11 +102,8 @@ func ports(number int32, protocols ...core.Protocol) (all []networking.NetworkPo
 // Opens reports whether a policy of the test's namespace lets a Pod with these labels reach more than DNS. Policies add
 // up, so such a policy opens the fence. A probe would miss a policy that opens the way to one database only.
 func Opens(policy networking.NetworkPolicy, pod labels.Set) bool {
-	selected, err := meta.LabelSelectorAsSelector(&policy.Spec.PodSelector)
-	if err != nil || !selected.Matches(pod) || !slices.Contains(policy.Spec.PolicyTypes, networking.PolicyTypeEgress) {
-		return false
-	}
-	return !all(policy.Spec.Egress, allowsOnlyDNS)
+	isForEgress := slices.Contains(policy.Spec.PolicyTypes, networking.PolicyTypeEgress)
+	return isForEgress && kubernetes.Selects(&policy.Spec.PodSelector, pod) && !all(policy.Spec.Egress, allowsOnlyDNS)
 }
 
 // dnsPortNames are the ways in which a policy names the ports of DNS.

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/plimsoll/plimsoll/internal/kubernetes"
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 type Question struct {
@@ -105,43 +106,38 @@ func (r Report) granted(m Mode, optional bool) bool {
 
 // Missing has the gaps that block the run first.
 func (r Report) Missing() []Missing {
-	var blocks, rest []Missing
+	var all []Missing
 	needs := func(m Mode) bool { return slices.Contains(r.Needed, m) }
 	if needs(Tune) {
-		blocks, rest = r.tunable()
+		all = r.tunable()
 	}
 	for _, x := range r.Refused {
-		m := Missing{What: fmt.Sprintf("a Pod that the cluster accepts (%s)", x.Mode), Mode: x.Mode,
+		all = append(all, Missing{What: fmt.Sprintf("a Pod that the cluster accepts (%s)", x.Mode), Mode: x.Mode,
 			Fix:    strings.TrimSpace(x.Why) + "\n--pod-template FILE gives the Pods what is asked for",
-			Blocks: needs(x.Mode)}
-		if m.Blocks {
-			blocks = append(blocks, m)
-		} else {
-			rest = append(rest, m)
-		}
+			Blocks: needs(x.Mode)})
 	}
 	for _, a := range r.Access {
 		switch {
 		case a.Granted() || a.Absent || a.Seldom || a.Mode == Proxy && !needs(Proxy):
 		case a.Unknown != "":
-			rest = append(rest, Missing{What: "whether this is allowed: " + a.Rule, Mode: a.Mode, Fix: a.Unknown})
+			all = append(all, Missing{What: "whether this is allowed: " + a.Rule, Mode: a.Mode, Fix: a.Unknown})
 		case needs(a.Mode) && (a.Required || a.Mode == Proxy):
-			blocks = append(blocks, Missing{What: a.Gives, Mode: a.Mode, Fix: a.fix(), Blocks: true})
+			all = append(all, Missing{What: a.Gives, Mode: a.Mode, Fix: a.fix(), Blocks: true})
 		default:
-			rest = append(rest, Missing{What: fmt.Sprintf("%s (%s)", a.Gives, a.Mode), Mode: a.Mode, Fix: a.fix(), Unknown: a.shows, CleanUp: a.cleanUp})
+			all = append(all, Missing{What: fmt.Sprintf("%s (%s)", a.Gives, a.Mode), Mode: a.Mode, Fix: a.fix(), Unknown: a.shows, CleanUp: a.cleanUp})
 		}
 	}
 	for _, s := range r.Sources {
 		if !s.Answers && s.Lacks != "" {
-			rest = append(rest, Missing{What: s.Lacks, Mode: s.Mode, Fix: s.Fix, Unknown: s.unknown})
+			all = append(all, Missing{What: s.Lacks, Mode: s.Mode, Fix: s.Fix, Unknown: s.unknown})
 		}
 	}
-	return append(blocks, rest...)
+	blocking := lists.Filter(all, func(m Missing) bool { return m.Blocks })
+	return append(blocking, lists.Filter(all, func(m Missing) bool { return !m.Blocks })...)
 }
 
 // tunable says why the workload or a copy of it can't be tuned. That blocks a run only if neither is left.
-func (r Report) tunable() (blocks, rest []Missing) {
-	var all []Missing
+func (r Report) tunable() (all []Missing) {
 	for _, why := range r.Untunable {
 		all = append(all, Missing{What: "trials of the workload itself (--live)", Mode: Tune, Fix: why, Blocks: r.Uncopied != ""})
 	}
@@ -149,10 +145,7 @@ func (r Report) tunable() (blocks, rest []Missing) {
 	if r.Uncopied != "" {
 		all = append(all, Missing{What: "trials of a copy", Mode: Tune, Fix: r.Uncopied, Blocks: onlyCopies})
 	}
-	if onlyCopies && r.Uncopied != "" {
-		return all, nil
-	}
-	return nil, all
+	return all
 }
 
 // Answers is true if the source of m does.

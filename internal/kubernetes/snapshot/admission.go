@@ -127,9 +127,8 @@ func (b builder) pod(o unstructured.Unstructured) error {
 		return nil
 	}
 	out := autoscaling.Pod{Name: p.Name, Containers: containers(p.Spec, deployed.NoConfigMaps)}
-	for key := range p.Annotations {
-		out.ByVPA = out.ByVPA || key == "vpaUpdates" || key == "vpaInPlaceUpdated"
-	}
+	out.ByVPA = metav1.HasAnnotation(p.ObjectMeta, "vpaUpdates") ||
+		metav1.HasAnnotation(p.ObjectMeta, "vpaInPlaceUpdated")
 	// After a restart Ready no longer tells of the Pod's start.
 	restarted := slices.ContainsFunc(p.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return s.RestartCount > 0 })
 	if c := kubernetes.Condition(&p, corev1.PodReady, corev1.ConditionTrue); c != nil && p.Status.StartTime != nil && !restarted {

@@ -72,11 +72,8 @@ func surge(w unstructured.Unstructured) (autoscaling.IntOrPercent, error) {
 }
 
 func intOrPercent(v intstr.IntOrString) (autoscaling.IntOrPercent, error) {
-	if v.Type == intstr.Int {
-		return autoscaling.IntOrPercent{Value: int(v.IntVal)}, nil
-	}
 	n, err := intstr.GetScaledValueFromIntOrPercent(&v, 100, true)
-	return autoscaling.IntOrPercent{Value: n, Percent: true}, err
+	return autoscaling.IntOrPercent{Value: n, Percent: v.Type != intstr.Int}, err
 }
 
 func containers(p corev1.PodSpec, read deployed.ConfigMaps) []autoscaling.Container {
@@ -113,14 +110,11 @@ func probe(p *corev1.Probe) *autoscaling.Probe {
 	if p == nil {
 		return nil
 	}
-	out := autoscaling.Probe{Delay: time.Duration(p.InitialDelaySeconds) * time.Second, Period: 10 * time.Second, Failures: 3}
-	if p.PeriodSeconds > 0 {
-		out.Period = time.Duration(p.PeriodSeconds) * time.Second
+	return &autoscaling.Probe{
+		Delay:    time.Duration(p.InitialDelaySeconds) * time.Second,
+		Period:   time.Duration(cmp.Or(max(p.PeriodSeconds, 0), 10)) * time.Second,
+		Failures: int(cmp.Or(max(p.FailureThreshold, 0), 3)),
 	}
-	if p.FailureThreshold > 0 {
-		out.Failures = int(p.FailureThreshold)
-	}
-	return &out
 }
 
 func amounts(l corev1.ResourceList) autoscaling.Amounts {

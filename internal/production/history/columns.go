@@ -59,10 +59,7 @@ func (s *sheet) columns() (all []column, err error) {
 	}
 	parts := map[string]*sheet{}
 	for _, r := range s.rows {
-		key := ""
-		for _, i := range labels {
-			key += r.cell(i) + "\x00"
-		}
+		key := strings.Join(lists.Map(labels, r.cell), "\x00")
 		if parts[key] == nil {
 			parts[key] = &sheet{separator: s.separator, header: s.header, units: s.units}
 			for _, i := range numbers {
