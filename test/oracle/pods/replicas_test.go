@@ -37,7 +37,7 @@ var chartServices = []chartService{
 		service: service{name: "tomcat-g1-17", rate: 200}, path: helloServlet, least: 1, most: 6,
 		env: variable("CATALINA_OPTS", "-Xms96m -Xmx96m"), pause: 20 * time.Second,
 	},
-	{service: service{name: "pushgateway", rate: 120}, path: "/metrics", least: 3, most: 4},
+	{service: service{name: "alertmanager", rate: 120}, path: "/api/v2/status", least: 3, most: 4},
 }
 
 // The steps of TestReplicas.
