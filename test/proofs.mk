@@ -220,11 +220,11 @@ releases: ## Values: new services, releases and launches are tested before a dep
 	  -state='$(CURDIR)/.cache/oracle/releases' -days='$(CASES)'
 
 # Steps that have ended are kept in STATE/SERVICE: remove a folder to run its step again. The tunes run one at a time.
-# Then LANES (3) deployed services at a time get the rising load, for 17 minutes.
-replicas: ## Values: a new chart's HPA carries a rise to the peak and the loss of a Pod; SERVICES=a,b; 45 minutes
-	@$(call install,httpbin tomcat-g1-17 alertmanager)
+# Then LANES (4) deployed services at a time get the rising load, for 17 minutes.
+replicas: ## Values: a new chart's HPA carries a rise to the peak and the loss of a Pod; SERVICES=a,b; 50 minutes
+	@$(call install,httpbin tomcat-g1-17 alertmanager pushgateway)
 	$(prove) -timeout 4h -run TestReplicas ./test/oracle/pods -args -services='$(SERVICES)' \
-	  -state='$(abspath $(or $(STATE),.cache/oracle/replicas))' -lanes=$(or $(LANES),3)
+	  -state='$(abspath $(or $(STATE),.cache/oracle/replicas))' -lanes=$(or $(LANES),4)
 
 rollout: ## Values: a rollout at Tomcat's new values makes its HPA add no Pod; 30 minutes
 	@test/oracle/services/tomcat/install.sh

@@ -17,7 +17,7 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// chartService is a new service in a chart of "helm create" that has an HPA, and no requests or limits yet.
+// chartService is a new service in a chart of "helm create" that has no requests or limits yet.
 type chartService struct {
 	// service has the peak of all Pods together as its rate.
 	service
@@ -27,8 +27,11 @@ type chartService struct {
 	// pause comes before each start of the program, as a large application needs that time to load.
 	pause time.Duration
 	// least and most are the bounds that the owner has given to the HPA. Its target is the chart's 80%.
+	// If most is 0, the chart has no HPA, and least is its number of replicas.
 	least, most int
 }
+
+func (s chartService) hasHPA() bool { return s.most > 0 }
 
 // The peaks are low enough for all services to run side by side on two cores.
 var chartServices = []chartService{
@@ -38,6 +41,8 @@ var chartServices = []chartService{
 		env: variable("CATALINA_OPTS", "-Xms96m -Xmx96m"), pause: 20 * time.Second,
 	},
 	{service: service{name: "alertmanager", rate: 120}, path: "/api/v2/status", least: 3, most: 4},
+	// Without an HPA, only a trial above the peak can show that the loss of a Pod is survived.
+	{service: service{name: "pushgateway", rate: 120}, path: "/metrics", least: 2},
 }
 
 // The steps of TestReplicas.
@@ -88,8 +93,8 @@ func (s chartService) tuneAndApply(p *proof) {
 		"--slo", fmt.Sprintf("p90 < %v", slowReply), "--slo", "errors < 1%",
 		"--allow", "unfenced", "--image", p.image, "--load-from", "here")...)
 	must(p.t, tuned.readReport(dir))
-	if tuned.Result.Peak == nil || !tuned.Result.Peak.OwnTarget {
-		p.t.Fatalf("the result has no plan for the chart's HPA; see printed.txt in %s", dir)
+	if tuned.Result.Peak == nil || tuned.Result.Peak.OwnTarget != s.hasHPA() {
+		p.t.Fatalf("the result has no plan that fits the chart; see printed.txt in %s", dir)
 	}
 	p.shell(dir, p.program+" apply --to ./web; git diff >applied.diff")
 	tuned.save(p.t, dir)
@@ -121,8 +126,9 @@ serviceAccount: {create: false}
 service: {type: ClusterIP, port: 8080}
 livenessProbe: {}
 readinessProbe: {httpGet: {path: %q, port: http}, periodSeconds: 2, timeoutSeconds: 10}
-autoscaling: {enabled: true, minReplicas: %d, maxReplicas: %d, targetCPUUtilizationPercentage: 80}`,
-		image[:tag], image[tag+1:], s.path, s.least, s.most))
+replicaCount: %[4]d
+autoscaling: {enabled: %[6]t, minReplicas: %[4]d, maxReplicas: %[5]d, targetCPUUtilizationPercentage: 80}`,
+		image[:tag], image[tag+1:], s.path, s.least, s.most, s.hasHPA()))
 	p.shell(dir, "git init -q; git add -A; git -c user.name=test -c user.email=test@example.test commit -qm new")
 }
 
@@ -150,10 +156,13 @@ func writeReplicas(t *testing.T, w io.Writer) {
 		if added > longestAddedTime {
 			t.Errorf("%s: the trial above the peak has added %v", s.name, added)
 		}
+		hpa := "none"
+		if plan.OwnTarget {
+			hpa = fmt.Sprintf("%d to %d at %d%%", plan.Min, plan.Max, plan.TargetPercent)
+		}
 		row := []string{
 			s.name, fmt.Sprintf("%d/s", s.rate), "2, 0", // tuneAndApply saves no result otherwise
-			fmt.Sprintf("%d to %d at %d%%", plan.Min, plan.Max, plan.TargetPercent),
-			fmt.Sprintf("%.0f", added.Seconds()), strconv.Itoa(plan.Pods),
+			hpa, fmt.Sprintf("%.0f", added.Seconds()), strconv.Itoa(plan.Pods),
 		}
 		writeRow(w, append(row, riseCells(t, s.name, plan.Pods, deployed)...)...)
 	}
