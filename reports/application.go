@@ -69,6 +69,7 @@ func addApplication(d *document.Document, r Run) {
 		for _, c := range result.Autoscalers {
 			d.Facts = append(d.Facts, "apply also changes "+ChangeText(c)+".")
 		}
+		d.Facts = append(d.Facts, untestedLossFact(parts))
 		for _, advice := range result.Advice {
 			d.Facts = append(d.Facts, "Set this yourself in "+advised(advice)+".")
 		}
@@ -102,7 +103,7 @@ func workloadsTable(r Run, parts []Run) document.Table {
 	}
 	for _, part := range parts {
 		result, _ := part.ended()
-		row := []string{clean(part.File.Workload.Name), fmt.Sprint(part.Goal.Pods)}
+		row := []string{clean(part.File.Workload.Name), fmt.Sprint(priced(part).Replicas)}
 		for _, resource := range []trial.Resource{trial.CPU, trial.Memory} {
 			row = append(row, changeOfSum(part.Goal.Before, result.Settings, resource, true), changeOfSum(part.Goal.Before, result.Settings, resource, false))
 		}

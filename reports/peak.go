@@ -2,6 +2,7 @@ package reports
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/autoscaling"
 	"github.com/plimsoll/plimsoll/internal/display/units"
@@ -48,6 +49,22 @@ func peakLines(r Run) []string {
 		return planLines(peakNeeds(plan), plan)
 	}
 	return nil
+}
+
+// untestedLossFact names the workloads of an application that have confirmed values and several Pods, because the
+// search of an application has no trial above the peak.
+func untestedLossFact(parts []Run) string {
+	var names []string
+	for _, part := range parts {
+		if result, _ := part.ended(); result.Verified && !part.Kept() && priced(part).Replicas > 1 {
+			names = append(names, clean(part.File.Workload.Name))
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return "No trial has shown that the peak survives the loss of a Pod of " + strings.Join(names, ", ") +
+		". To test that, tune each one alone."
 }
 
 // isUnjudgedAbovePeak reports whether the last trial above the peak could not be judged.

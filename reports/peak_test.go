@@ -54,3 +54,19 @@ func TestThePageHasTheAnswerBeforeAnyParagraph(t *testing.T) {
 		}
 	}
 }
+
+func TestAnApplicationSaysThatTheLossOfAPodWasNotTested(t *testing.T) {
+	r, part := healthyRun(), healthyRun()
+	r.Goal.Application = &trial.Application{Share: 1}
+	r.Trials = nil
+	for i, name := range []string{"cart", "web"} {
+		part.Goal.Pods = i + 1
+		r.Goal.Application.Workloads = append(r.Goal.Application.Workloads, trial.Workload{Name: name, Goal: part.Goal})
+		r.Result.Result.Parts = append(r.Result.Result.Parts, *part.Result.Result)
+	}
+	var text strings.Builder
+	const want = "No trial has shown that the peak survives the loss of a Pod of web."
+	if err := Text(&text, r, nil); err != nil || !strings.Contains(text.String(), want) {
+		t.Errorf("%v:\n%s", err, &text)
+	}
+}
