@@ -27,7 +27,7 @@ func judged() *Compat {
 	s.VPAs = []autoscaling.VPA{{Ref: autoscaling.Ref{APIVersion: "autoscaling.k8s.io/v1", Kind: "VerticalPodAutoscaler", Namespace: "shop", Name: "web"}, Mode: autoscaling.Recreate}}
 	s.Unread = []autoscaling.Unread{{Kind: autoscaling.Quotas, Why: "forbidden"}}
 	m := &autoscaling.Measured{Settings: trial.Settings{{Container: "app", Resources: scenarios.Resources{CPURequest: 340, CPULimit: 372, MemoryRequest: 77 << 20, MemoryLimit: 78 << 20}}},
-		Replicas: 2, HitsPerPod: new(100.0), CPUPerHit: new(0.003), Startup: new(10 * time.Second), Trial: 9, Loads: autoscaling.Loads{Typical: 300, Peak: 900}}
+		Replicas: 2, HitsPerPod: new(100.0), CPUPerHit: new(0.003), Startup: new(10 * time.Second), Trial: 9, Loads: autoscaling.Loads{Peak: 900}}
 	together := autoscaling.JudgeCoexistence(autoscaling.Trajectory{HoldFrom: time.Minute, End: 5 * time.Minute, Derived: m.Settings, HoldRate: 300,
 		Points: []autoscaling.Point{{At: time.Minute, Offered: 300, Desired: 4, Ready: 4, Pods: []autoscaling.PodSettings{{Pod: "web-1", Settings: m.Settings}}}}})
 	return &Compat{Report: autoscaling.Evaluate(s, m), Combination: autoscaling.Combine(s, m, autoscaling.HitsMetric), Coexistence: &together}

@@ -12,7 +12,7 @@ func TestPlanCoexistence(t *testing.T) {
 	hits := Metric{Type: PodsMetric, Name: HitsMetric, Target: AverageValue, Average: 80}
 	measured := func(peak float64) *Measured {
 		m := derived(340, 372, 77*mi, 78*mi)
-		m.Startup, m.Loads = new(10*time.Second), Loads{Minimum: 100, Typical: 200, Peak: peak}
+		m.Startup, m.Loads = new(10*time.Second), Loads{Minimum: 100, Peak: peak}
 		return m
 	}
 	free := app()

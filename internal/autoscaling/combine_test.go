@@ -121,7 +121,7 @@ func TestFromTrials(t *testing.T) {
 	// 200 hits/s over 2 Pods; 0.6 cores over 200 hits/s = 3 ms
 	near(t, "requests per Pod", *m.HitsPerPod, 100)
 	near(t, "CPU per hit", *m.CPUPerHit, 0.003)
-	if m.Trial != 2 || *m.Startup != 4*time.Second || m.Loads != (Loads{200, 200, 300}) || *m.P99 != 9*time.Millisecond {
+	if m.Trial != 2 || *m.Startup != 4*time.Second || m.Loads != (Loads{200, 300}) || *m.P99 != 9*time.Millisecond {
 		t.Errorf("%+v", m)
 	}
 	unknown := passed(3, settings, 200)

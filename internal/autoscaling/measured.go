@@ -71,7 +71,6 @@ func (m *Measured) SetPeak(load float64) {
 // Loads are planned rates over all replicas.
 type Loads struct {
 	Minimum float64 `json:"minimum_hits_per_second"`
-	Typical float64 `json:"typical_hits_per_second"`
 	Peak    float64 `json:"peak_hits_per_second"`
 }
 
@@ -212,10 +211,9 @@ func (m *Measured) used(by Metric) (sum float64, known bool) {
 	return sum / float64(m.Replicas), sum > 0
 }
 
-// loadsOf takes the least rate above 0, the mean of the soaks (or of all), and the largest.
+// loadsOf returns the lowest rate above 0 and the highest rate of the scenarios.
 func loadsOf(all []scenarios.Scenario) Loads {
 	var l Loads
-	soaked, soakTime, planned, plannedTime := 0.0, 0.0, 0.0, 0.0
 	for _, s := range all {
 		l.Peak = max(l.Peak, s.PeakRate())
 		for _, st := range judged(s) {
@@ -224,18 +222,7 @@ func loadsOf(all []scenarios.Scenario) Loads {
 					l.Minimum = rate
 				}
 			}
-			hits, seconds := (st.From+st.To)/2*st.For.Seconds(), st.For.Seconds()
-			planned, plannedTime = planned+hits, plannedTime+seconds
-			if s.Kind == scenarios.Soak {
-				soaked, soakTime = soaked+hits, soakTime+seconds
-			}
 		}
-	}
-	switch {
-	case soakTime > 0:
-		l.Typical = soaked / soakTime
-	case plannedTime > 0:
-		l.Typical = planned / plannedTime
 	}
 	return l
 }
