@@ -41,6 +41,15 @@ func capacityRun(t *testing.T) Run {
 	return Run{Version: "v0", RunID: "run", File: f, Goal: test.Goal, Trials: trials, Capacity: &c}
 }
 
+func TestACapacityCostsWhatThePodsOfItsPeakCost(t *testing.T) {
+	r := capacityRun(t)
+	r.Goal.Tuning.Prices = healthyRun().Goal.Tuning.Prices
+	r.Goal.Before[0].MemoryRequest = scenarios.GiB
+	if cost := Cost(r); !strings.Contains(cost, "for 9 replicas") {
+		t.Error(cost)
+	}
+}
+
 func TestCapacityReports(t *testing.T) {
 	r := capacityRun(t)
 	golden.Check(t, "testdata/capacity.txt", render(t, func(w io.Writer, r Run) error { return Text(w, r, nil) }, r))

@@ -74,7 +74,7 @@ func uncheckedLines(r autoscaling.Report) []string {
 
 // combinationLine says what one Pod handles, and how that is known.
 func combinationLine(k autoscaling.Combination) string {
-	return fmt.Sprintf("one Pod handles %s (%s)", units.Rate(k.Limit), clean(k.From))
+	return fmt.Sprintf("One Pod handles %s (%s).", units.Rate(k.Limit), clean(k.From))
 }
 
 // combinationNotes returns the sentences on the plan for the peak, on a queue and on the VPA.

@@ -44,11 +44,18 @@ func peakLines(r Run) []string {
 		return launchLines(*r.Goal.Launch, result)
 	case result.Verified && result.Peak != nil:
 		return planLines(peakNeeds(*result.Peak), *result.Peak)
-	case r.Capacity != nil && r.Autoscalers() != nil && r.Autoscalers().Plan != nil:
-		plan := *r.Autoscalers().Plan
-		return planLines(peakNeeds(plan), plan)
+	case capacityPlan(r) != nil:
+		return planLines(peakNeeds(*capacityPlan(r)), *capacityPlan(r))
 	}
 	return nil
+}
+
+// capacityPlan returns the plan for the peak of a capacity, or nil if the run has none.
+func capacityPlan(r Run) *trial.PeakPlan {
+	if r.Capacity == nil || r.Capacity.Autoscalers == nil {
+		return nil
+	}
+	return r.Capacity.Autoscalers.Plan
 }
 
 // untestedLossFact names the workloads of an application that have confirmed values and several Pods, because the

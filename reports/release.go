@@ -35,10 +35,15 @@ func releaseFacts(r Run) []string {
 		return nil
 	}
 	facts := throwawayFacts(r)
-	if result, _ := r.ended(); result.Verified && !r.Goal.Release.New {
+	if result, _ := r.ended(); result.Verified && !r.Goal.Release.New && hasValues(r) {
 		facts = append(facts, fitsToday(r))
 	}
 	return facts
+}
+
+// hasValues reports whether the workload has any request or limit today.
+func hasValues(r Run) bool {
+	return slices.ContainsFunc(answersOf(r), func(a Answer) bool { return a.Before > 0 })
 }
 
 // hadLittleData reports whether the test has used a throwaway database, so that it can't lower a value.
@@ -50,7 +55,7 @@ func throwawayFacts(r Run) (sentences []string) {
 	if names := release.Throwaway; len(names) > 0 {
 		text := fmt.Sprintf("The test used a throwaway %s, with little data. Real data may need more memory",
 			clean(strings.Join(names, " and ")))
-		if slices.ContainsFunc(answersOf(r), func(a Answer) bool { return a.Before > 0 }) {
+		if hasValues(r) {
 			text += ", so this test lowers no value"
 		}
 		sentences = append(sentences, text+".")

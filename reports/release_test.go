@@ -20,3 +20,16 @@ func TestAReleaseSuggestsApplyOnlyIfApplyWouldWrite(t *testing.T) {
 		}
 	}
 }
+
+func TestAReleaseWithoutValuesIsNotComparedWithThem(t *testing.T) {
+	for today, isCompared := range map[scenarios.Bytes]bool{0: false, scenarios.MiB: true} {
+		r := healthyRun()
+		r.Goal.Release = &trial.Release{Manifests: "k8s"}
+		for i := range r.Goal.Before {
+			r.Goal.Before[i].Resources = scenarios.Resources{MemoryRequest: today}
+		}
+		if text := string(render(t, textOnly, r)); strings.Contains(text, "needs more than today's") != isCompared {
+			t.Errorf("with a memory request of %s:\n%s", today, text)
+		}
+	}
+}

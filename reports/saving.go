@@ -58,6 +58,9 @@ func priced(r Run) savingField {
 		return *s
 	}
 	pods := cmp.Or(r.Goal.Pods, r.Goal.Replicas)
+	if plan := capacityPlan(r); plan != nil {
+		pods = plan.Pods
+	}
 	today := policy.Scheduled(r.Goal.Reserved, r.Goal.Before)
 	return save(today, today, trial.KeptPods{Before: pods, After: pods}, pricesOf(r.Goal))
 }
