@@ -29,10 +29,3 @@ func DefaultBehavior() Behavior {
 		Down: ScalingRules{Window: 300, Select: "Max", Policies: []ScalingPolicy{{"Percent", 100, 15}}},
 	}
 }
-
-// Defaults of the controller and of metrics-server, for a replay.
-const (
-	DefaultTolerance   = hpaTolerance
-	DefaultSync        = hpaSync
-	DefaultMetricDelay = metricsAge
-)

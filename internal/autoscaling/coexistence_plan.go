@@ -62,13 +62,13 @@ func PlanCoexistence(s Snapshot, m Measured, o CoexistenceOptions) CoexistencePl
 	}
 	if h := p.Scaler; h != nil {
 		more := 1
-		p.StartReplicas, p.StartWait = h.Min, stabilization+2*hpaSync
+		p.StartReplicas, p.StartWait = h.Min, stabilization+2*DefaultSync
 		if h.Target > 0 {
 			_, p.StartReplicas = h.expected(p.LeastRate)
 			fewest, _ := h.expected(p.HoldRate)
 			more = max(1, fewest-h.Min)
 		}
-		ramp, hold = min(time.Duration(more)*lead, longestRamp), max(hold, 2*(lead+hpaSync))
+		ramp, hold = min(time.Duration(more)*lead, longestRamp), max(hold, 2*(lead+DefaultSync))
 	}
 	p.Ramp, p.Hold = cmp.Or(o.Ramp, ramp), cmp.Or(o.Hold, hold)
 	return p

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
-	"github.com/plimsoll/plimsoll/trial"
 )
 
 // Slow is what a trigger on response time needs to know.
@@ -74,7 +73,7 @@ func scaledObjectWith(s Snapshot, c Combination, triggers []object) (_ *Patch, l
 			switch {
 			case c.replaces(metric):
 			case metric.onResource():
-				triggers = append(triggers, resourceTrigger(metric, trial.Memory))
+				triggers = append(triggers, resourceTrigger(metric))
 			default:
 				return nil, metric.Name
 			}
@@ -92,16 +91,10 @@ func sameQuery(a, b object) bool {
 	return query(a) != nil && query(a) == query(b)
 }
 
-// resourceTrigger returns the trigger of KEDA on the resource r that has the target of m.
-func resourceTrigger(m Metric, r trial.Resource) object {
-	metadata := object{"value": quantity(r, m.Average)}
-	if m.Target == Utilization {
-		metadata["value"] = strconv.Itoa(m.Utilization)
-	}
-	if m.Container != "" {
-		metadata["containerName"] = m.Container
-	}
-	return object{"type": string(r), "metricType": string(m.Target), "metadata": metadata}
+// resourceTrigger returns the trigger of KEDA that has the resource and the target of m.
+func resourceTrigger(m Metric) object {
+	m.Written = object{"type": string(m.Resource)}
+	return m.write("ScaledObject")
 }
 
 // prometheusTrigger fails if its query has no result. KEDA would take that for 0, and scale in.

@@ -95,11 +95,11 @@ func TestAResultAddsNoPodsInProduction(t *testing.T) {
 		live := math.Round(float64(request) * float64(target) / 100 * (0.3 + 0.8*r.Float64()))
 		limit := []scenarios.MilliCPU{0, 2 * request, scenarios.MilliCPU(1.2*live) + 10}[r.IntN(3)]
 		m := lighterTest(live*(0.05+0.9*r.Float64()), live, limit)
-		pods := desired(4, live, float64(request)*float64(target)/100, hpaTolerance)
+		pods := desired(4, live, float64(request)*float64(target)/100, DefaultTolerance)
 		for round := range 3 {
 			s := app().limits(request, 0, 256*mi, 256*mi).hpa(trial.CPU, target)
 			request, target = m.Settings[0].CPURequest, fittedTarget(s, m)
-			after := desired(4, live, float64(request)*float64(target)/100, hpaTolerance)
+			after := desired(4, live, float64(request)*float64(target)/100, DefaultTolerance)
 			if after > max(pods, 4) || KeptPods(s, m).After < after {
 				t.Fatalf("round %d: %vm of %v at %d%% is %d Pods; predicted: %+v",
 					round, live, request, target, after, KeptPods(s, m))

@@ -146,9 +146,6 @@ func (m *Measured) setPassedLoad(at []trial.Trial) {
 	}
 }
 
-// TriedMore reports whether a trial above the stated load has passed or failed.
-func (m *Measured) TriedMore() bool { return m.triedMore }
-
 func (m *Measured) derives(l trial.Limit) bool {
 	return m.searched == nil || slices.Contains(m.searched, l)
 }

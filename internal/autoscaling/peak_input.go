@@ -28,9 +28,9 @@ func PlanPeak(s Snapshot, m *Measured) *trial.PeakPlan {
 }
 
 // LoadToTry returns the load that one Pod has to pass if the owner's settings are to stay. It returns 0 if a Pod has
-// passed that load already.
+// passed that load already, or if a trial above the peak has been judged.
 func LoadToTry(s Snapshot, m *Measured) float64 {
-	if PlanPeak(s, m) == nil {
+	if PlanPeak(s, m) == nil || m.triedMore {
 		return 0
 	}
 	v := newView(s, m)

@@ -78,7 +78,7 @@ func (m Metric) AsTrigger() (Metric, bool) {
 	if !m.onResource() {
 		return m, false
 	}
-	m.Written = resourceTrigger(m, m.Resource)
+	m.Written = resourceTrigger(m)
 	return m, true
 }
 

@@ -9,12 +9,12 @@ import (
 
 // Defaults of controllers: flags that no client can read.
 const (
-	hpaTolerance   = 0.1              // --horizontal-pod-autoscaler-tolerance
-	hpaSync        = 15 * time.Second // --horizontal-pod-autoscaler-sync-period
-	vpaMargin      = 1.15             // 1 + --recommendation-margin-fraction: request = 1.15 × the 90th percentile of usage
-	vpaMinReplicas = 2                // --min-replicas of the updater
-	// metrics-server scrapes every 15 s; a sample is up to 20 s old.
-	metricsAge = 35 * time.Second
+	DefaultTolerance = 0.1              // --horizontal-pod-autoscaler-tolerance
+	DefaultSync      = 15 * time.Second // --horizontal-pod-autoscaler-sync-period
+	vpaMargin        = 1.15             // 1 + --recommendation-margin-fraction, times the p90 of the usage
+	vpaMinReplicas   = 2                // --min-replicas of the updater
+	// DefaultMetricDelay is the age of a metric: metrics-server scrapes every 15 s, and a sample is up to 20 s old.
+	DefaultMetricDelay = 35 * time.Second
 	// usableCPU is the share of a CPU limit that a service can use before throttling hurts, as measured for three runtimes in four
 	// (a JIT needs more).
 	usableCPU = 1 / 1.15
@@ -96,7 +96,7 @@ func movedReplicas(n int, before, after int64, tolerance float64) int {
 }
 
 // leadTime until one more Pod serves. Worked: a Pod that is Ready after 10 s → 60 s.
-func leadTime(startup time.Duration) time.Duration { return metricsAge + hpaSync + startup }
+func leadTime(startup time.Duration) time.Duration { return DefaultMetricDelay + DefaultSync + startup }
 
 // podsOn empty nodes. Worked: 2 nodes of 2000m, Pods of 600m → 3 each, 6.
 func podsOn(nodes []Node, cpu, memory int64) int {

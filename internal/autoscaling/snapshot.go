@@ -256,7 +256,7 @@ type HPA struct {
 	Formula string `json:",omitempty"`
 }
 
-func (h HPA) tolerance() float64 { return *cmp.Or(h.UpTolerance, new(hpaTolerance)) }
+func (h HPA) tolerance() float64 { return *cmp.Or(h.UpTolerance, new(DefaultTolerance)) }
 
 // boundKeys returns the keys of the minimum and the maximum in the spec of h.
 func (h HPA) boundKeys() (least, most string) {

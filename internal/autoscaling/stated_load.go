@@ -104,8 +104,8 @@ func (v view) coldWindow(h HPA) int {
 	}
 	pods := max(h.Current, h.Min, 1)
 	rounds := math.Ceil(float64(pods) / float64(max(v.Workload.MaxSurge.Of(pods), 1)))
-	window := warmAfter + time.Duration(rounds-1)*ready + metricsAge
-	return min(int(math.Ceil(window.Seconds()/hpaSync.Seconds())*hpaSync.Seconds()), longestWindow)
+	window := warmAfter + time.Duration(rounds-1)*ready + DefaultMetricDelay
+	return min(int(math.Ceil(window.Seconds()/DefaultSync.Seconds())*DefaultSync.Seconds()), longestWindow)
 }
 
 // mayWait reports whether h may get that stabilization window. A lower request has to make cold Pods drive h more than

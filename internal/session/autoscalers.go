@@ -48,7 +48,7 @@ func (r *run) tryAbovePeak(ctx context.Context, result *trial.Step) (*trial.Tria
 	values := *result.Result
 	around, measured := r.measuredFor(values)
 	goal := r.goal().Fitted(r.contents.Trials).HeldTo(values.Standard)
-	if measured == nil || !values.Verified || r.totalPeak() == 0 || !goal.Shaped || measured.TriedMore() {
+	if measured == nil || !values.Verified || r.totalPeak() == 0 || !goal.Shaped {
 		return nil, nil
 	}
 	load := autoscaling.LoadToTry(around, measured) * float64(max(goal.Replicas, 1))
