@@ -147,13 +147,12 @@ func metricsSpec(h HPA, metrics []object) object {
 }
 
 func (m Metric) write(kind string) object {
-	value, target := strconv.Itoa(m.Utilization), object{"type": "Utilization", "averageUtilization": m.Utilization}
+	target := object{"type": "Utilization", "averageUtilization": m.Utilization}
 	if m.Target == AverageValue {
-		value = quantity(m.Resource, m.Average)
-		target = object{"type": "AverageValue", "averageValue": value}
+		target = object{"type": "AverageValue", "averageValue": m.value()}
 	}
 	if kind == "ScaledObject" {
-		trigger := with(m.Written, value, "metadata", "value")
+		trigger := with(m.Written, m.value(), "metadata", "value")
 		if m.Type == ContainerResourceMetric {
 			trigger = with(trigger, m.Container, "metadata", "containerName")
 		}

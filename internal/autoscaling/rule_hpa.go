@@ -258,11 +258,8 @@ func (v view) recommended(m Metric, missing []string) []Container {
 				if rec.Container != c.Name || !slices.Contains(missing, c.Name) || rec.Target.of(m.Resource) == 0 {
 					continue
 				}
-				if m.Resource == trial.CPU {
-					c.Resources.CPURequest = rec.Target.CPU
-				} else {
-					c.Resources.MemoryRequest = rec.Target.Memory
-				}
+				limit := limitOf(c.Resources, m.Resource)
+				c.Resources = withAmounts(c.Resources, m.Resource, rec.Target.of(m.Resource), limit)
 				changed = append(changed, c)
 			}
 		}
