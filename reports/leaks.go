@@ -74,6 +74,9 @@ func noLeakLine(r Run, test *trial.LeakTest) string {
 	if test.Failed > 0 {
 		text += fmt.Sprintf("; %d more failed", test.Failed)
 	}
+	if test.Unsent > 0 {
+		text += fmt.Sprintf("; %d were not sent, because the service did not keep up", test.Unsent)
+	}
 	all := []string{text + "."}
 	if slices.ContainsFunc(test.Growth, func(l trial.Leak) bool { return l.Reused }) {
 		all = append(all, "Its memory grew at first, but later requests reused that memory, as with a cache.")

@@ -19,6 +19,8 @@ type LeakTest struct {
 	Speedup float64 `json:"speedup"`
 	// Failed hits were sent in a trial of the leak test, and got an error or no reply.
 	Failed int64 `json:"failed_hits,omitempty"`
+	// Unsent hits were due in such a trial, and were dropped because the service did not keep up.
+	Unsent int64 `json:"unsent_hits,omitempty"`
 	// Untested says why the test has not looked for leaks. It is absent if the test has.
 	Untested string `json:"untested,omitempty"`
 	// UnreadProcesses names the containers whose descriptors, threads and connections could not be counted.
@@ -82,11 +84,10 @@ func (t *LeakTest) Unexplained() (_ Leak, found bool) {
 // trial was due.
 func (t *LeakTest) NoteEnd(tested []Trial, isCutShort bool) {
 	hasPassed := slices.ContainsFunc(tested, func(t Trial) bool { return t.Verdict.Judgement == Pass })
-	_, isOpen := t.Unexplained()
 	switch {
 	case len(tested) > 0 && !hasPassed:
 		t.Untested = "the leak test failed: " + tested[len(tested)-1].Verdict.Why
-	case isCutShort && (isOpen || len(tested) == 0):
+	case isCutShort:
 		t.Untested = "the run ended before the leak test did. A larger --max-time may help"
 	}
 }

@@ -24,14 +24,24 @@ func (g Goal) burst(run podRun) podRun {
 
 // beforeRepeat returns the trials of a leak test that began before the burst was due again.
 func (g leakJudge) beforeRepeat(run podRun) podRun {
-	var planned time.Duration
-	for i, t := range run {
-		if planned >= g.repeatsAfter() {
+	for i := range run {
+		if run[:i].lasted() >= g.repeatsAfter() {
 			return run[:i]
 		}
-		planned += t.Step.For
 	}
 	return run
+}
+
+// lasted returns for how long the trials of a leak test have sent load. A trial that ended early counts only that long.
+func (r podRun) lasted() (all time.Duration) {
+	for _, t := range r {
+		length := t.Step.For
+		if !t.Observation.Complete {
+			_, length = podRun{t}.load()
+		}
+		all += length
+	}
+	return all
 }
 
 // repeatsAfter returns for how long a Pod gets load before the burst is repeated.
@@ -61,7 +71,10 @@ func (g leakJudge) growthOf(run podRun, c course, kind LeakKind) (_ growth, know
 	}
 	burstEndsAt, _ := g.burst(run).load()
 	repeatsAt, _ := g.beforeRepeat(run).load()
-	inBurst, _ := c.between(0, burstEndsAt).trend(rules.leastRise)
+	inBurst, hasTrend := c.between(0, burstEndsAt).trend(rules.leastRise)
+	if !hasTrend { // a heap is read only a few times in a short burst
+		inBurst = c.fit(0, max(len(c.between(0, burstEndsAt).at), 2), rules.leastRise)
+	}
 	atUsualRate, _ := c.between(burstEndsAt, repeatsAt).trend(rules.leastRise)
 	followsClock := burstEndsAt > 0 && atUsualRate.steady && atUsualRate.slope > 2*inBurst.slope
 	pace, paceHits := inBurst, burstEndsAt

@@ -130,10 +130,7 @@ func (g leakJudge) longerBurst(run podRun, lasts float64) (Step, bool) {
 // false once the experiment is over.
 func (g leakJudge) nextOfExperiment(run podRun, lasts float64) (Step, bool) {
 	const question = "is it a cache or a leak? "
-	left := g.repeatsAfter()
-	for _, t := range run {
-		left -= t.Step.For
-	}
+	left := g.repeatsAfter() - run.lasted()
 	burst := g.burst(run)
 	switch {
 	case left > 0 && len(burst) > 0:
@@ -184,10 +181,13 @@ func (g leakJudge) hitsUntilFull(run podRun, all []watched) float64 {
 		all = g.watch(burst, nil) // a cache may have stopped growing since, but a burst would fill it again
 	}
 	for _, w := range all {
-		if w.ranOut {
+		switch {
+		case w.ranOut:
 			lasts = min(lasts, w.hits)
-		} else if w.After > w.growth.noise && (w.Steady || w.Kind.IsMemory()) {
+		case w.After > w.growth.noise && (w.Steady || w.Kind.IsMemory()):
 			lasts = min(lasts, w.room/w.After)
+		case !w.known && len(w.at) > 1 && w.limit > 0: // too few readings for a trend still show a steep rise
+			lasts = min(lasts, max(w.limit-w.values[0], 1)/max(theilSen(w.at, w.values), 0))
 		}
 	}
 	return lasts

@@ -101,7 +101,7 @@ func (g Goal) JudgeLeaks(trials, before []Trial) *LeakTest {
 	return test
 }
 
-// countHits adds the hits of the longest run, and those that have failed in any trial of the leak test.
+// countHits adds the hits of the longest run, and those that have failed or were not sent in any trial of the leak test.
 func (t *LeakTest) countHits(g Goal, runs []podRun) {
 	for _, run := range runs {
 		if hits, took := run.load(); hits >= float64(t.Hits) && hits > 0 {
@@ -109,8 +109,9 @@ func (t *LeakTest) countHits(g Goal, runs []podRun) {
 			t.Speedup = hits / took.Hours() / g.hitsPerHour(run)
 		}
 		for _, trial := range run {
-			if run.isLeakTest() {
-				t.Failed += trial.Observation.Load.unanswered()
+			if load := trial.Observation.Load; run.isLeakTest() && load != nil {
+				t.Failed += load.unanswered()
+				t.Unsent += load.Outcomes["dropped"] + load.Outcomes["late"]
 			}
 		}
 	}

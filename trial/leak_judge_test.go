@@ -38,6 +38,8 @@ type madeUp struct {
 	// noise is the standard deviation of each reading, and unread is true if the heap gives none.
 	noise  float64
 	unread bool
+	// readEvery is the time between two readings of the heap, or 0 for five seconds.
+	readEvery time.Duration
 	// hasWorkers is true if the kernel kills only a worker, which is replaced before the kill is noticed.
 	hasWorkers bool
 	// places has the share of the growth that each place has.
@@ -85,7 +87,7 @@ func (m *madeUp) run(g Goal, step Step, number int) Trial {
 		if m.kind == MemoryLeak || m.unread {
 			*c.Anonymous += scenarios.Bytes(held)
 		}
-		if at%(5*time.Second) == 0 {
+		if at%cmp.Or(m.readEvery, 5*time.Second) == 0 {
 			c.Inventory = &Inventory{DescriptorLimit: 20000, Counts: map[LeakKind]float64{m.kind: math.Floor(10 + held)}}
 			c.Inventory.Places = map[LeakKind][]LeakPlace{}
 			for name, share := range m.places {
@@ -222,6 +224,44 @@ func TestACacheWhoseEntriesExpireIsNoLeak(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+func TestARestThatEndedEarlyIsMadeUpFor(t *testing.T) {
+	g := leakGoal()
+	cache := madeUp{kind: MemoryLeak, holds: expiring(1500, 10*time.Minute, time.Second)}
+	cache.random = rand.New(rand.NewPCG(1, 1))
+	var trials []Trial
+	wasCut := false
+	step := Step{Purpose: Confirm, Settings: g.Before, Scenario: "soak", Fresh: true}
+	for more := true; more; step, more = g.NextLeakTrial(trials, nil) {
+		asRun := step
+		if step.For > 5*time.Minute && !wasCut {
+			asRun.For, wasCut = time.Minute, true
+		}
+		done := cache.run(g, asRun, len(trials)+1)
+		done.Step, done.Observation.Complete = step, asRun.For == step.For
+		trials = append(trials, done)
+	}
+	if leak, found := g.JudgeLeaks(trials, nil).Leak(); found || !wasCut {
+		t.Errorf("a rest was cut: %v, and the cache is a leak: %v", wasCut, leak)
+	}
+}
+
+func TestACacheIsNoLeakIfItsHeapWasReadSeldomInTheBurst(t *testing.T) {
+	flat := madeUp{kind: HeapLeak, holds: leaks(0)}
+	cache := madeUp{kind: HeapLeak, holds: expiring(5000, 10*time.Minute, time.Second), readEvery: 12 * time.Second}
+	test, trials := testLeaks(flat, cache, 1)
+	if _, found := test.Leak(); found || test.Doubt() != "" {
+		t.Errorf("after %v: %+v", loadOf(trials), test.Growth)
+	}
+}
+
+func TestALeakTestThatIsCutShortRulesNoLeakOut(t *testing.T) {
+	flat := madeUp{kind: MemoryLeak, holds: leaks(0)}
+	test, trials := testLeaks(flat, flat, 1)
+	if test.NoteEnd(trials[1:], true); !strings.Contains(test.Doubt(), "the run ended before the leak test did") {
+		t.Errorf("its doubt is %q", test.Doubt())
 	}
 }
 
