@@ -51,7 +51,7 @@ type Plan struct {
 	// Part and Of share one schedule between several generators: this one sends hits Part, Part + Of, Part + 2·Of and so
 	// on. Of 0: it sends all. RunTogether sets them, and what follows.
 	Part, Of int
-	// Stagger, unless it is 0, is a seed by which uniform hits are delayed for less than their interval. Two loads of
+	// Stagger, unless it is 0, is a seed by which hits are delayed for less than their mean interval. Two loads of
 	// one rate otherwise keep their distance for ever, so that each hit of one may wait for a hit of the other.
 	Stagger uint64
 	// Run gives all parts the same {{.run}}.

@@ -24,8 +24,9 @@ type schedule struct {
 	// hits is the number of uniform arrivals.
 	hits int64
 	last int64
-	// at indexes the piece of the latest hit.
-	at int
+	// at indexes the piece of the latest hit, and position is Λ at that hit.
+	at       int
+	position float64
 	// stagger is Plan.Stagger.
 	stagger uint64
 }
@@ -68,10 +69,11 @@ func (c *schedule) next() (at time.Duration, stage int, ok bool) {
 		return 0, 0, false
 	}
 	c.last = k
-	if c.stagger != 0 && c.arrivals.random == nil && c.before(position+1) {
+	if c.stagger != 0 && c.before(position+1) {
 		position += float64(splitMix64(c.stagger+uint64(k/staggeredTogether))>>11) / (1 << 53) // from 0 to below 1
 	}
-	at, stage = c.instant(position)
+	c.position = max(c.position, position) // a random gap may be shorter than the delay of the hit before
+	at, stage = c.instant(c.position)
 	return at, stage, true
 }
 

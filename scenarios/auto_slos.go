@@ -65,5 +65,5 @@ slos: auto`, "# With \"slos: auto\", tune derives it from the slowest reply; oth
 	for _, line := range given {
 		slos += "\n  - " + strconv.Quote(line)
 	}
-	return slos, "timeout: 5s"
+	return slos, "timeout: 10s"
 }

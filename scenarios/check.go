@@ -5,6 +5,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
@@ -32,6 +33,9 @@ func (r *reader) finish(d *draft) {
 func (r *reader) finishWorkload(d *draft) {
 	w := &d.Workload
 	w.Name = cmp.Or(w.Name, path.Base(w.Object))
+	if (w.Kind == Kubernetes || w.Kind == Docker) && !r.given(&w.Startup) {
+		w.Startup = 2 * time.Minute
+	}
 	if w.Kind == Docker {
 		r.finishDocker(d)
 	}
@@ -120,7 +124,7 @@ func (r *reader) finishTraffic(d *draft) {
 		t.GRPC.locate(r.env)
 	}
 	r.checkCommand(d)
-	r.checkUsers(t)
+	r.finishUsers(t)
 	r.readAllData(t)
 	r.finishHits(t)
 	r.finishAround(t)
@@ -220,6 +224,15 @@ func (r *reader) finishTuning(d *draft) {
 	t.CPU, t.Memory = slices.Contains(d.tuning.limits, "cpu"), slices.Contains(d.tuning.limits, "memory")
 	if t.QoS == NoCPULimit && !t.CPU && r.sound(&t.QoS, &d.tuning.limits) {
 		r.problem(r.at(&t.QoS), "no-cpu-limit derives a CPU request; add cpu to tuning.limits, or choose burstable")
+	}
+	switch { // as in the files that init writes
+	case r.given(&t.MaxTime):
+	case d.Job != nil:
+		t.MaxTime = 4 * time.Hour
+	case d.Workload.Kind == Kubernetes:
+		t.MaxTime = 90 * time.Minute
+	case d.Workload.Kind == Docker:
+		t.MaxTime = time.Hour
 	}
 	r.checkBounds(&d.tuning.bounds)
 	r.chooseScenarios(d)

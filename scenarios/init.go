@@ -53,7 +53,7 @@ func fill(text string, pairs ...string) []byte {
 	headroom := DefaultTuning().Headroom
 	pairs = append(pairs, "HEADROOM_CPU", percentText(headroom.CPU), "HEADROOM_MEMORY", percentText(headroom.Memory))
 	// The first value of a key counts, so these are defaults.
-	pairs = append(pairs, "ASSUMED", "", "PROTOCOL", string(HTTP1), "TIMEOUT", "timeout: 5s",
+	pairs = append(pairs, "ASSUMED", "", "PROTOCOL", string(HTTP1), "TIMEOUT", "timeout: 10s",
 		"HEADERS", "", "SOURCE", "")
 	for i := 0; i < len(pairs); i += 2 {
 		pairs[i] = "@" + pairs[i] + "@"

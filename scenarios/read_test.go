@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -138,20 +139,21 @@ scenarios: [{name: s, kind: soak, rate: 90/m, for: 1m}, {name: r, kind: steps, f
 	want := File{
 		Version: 1,
 		Workload: Workload{
-			Kind: Kubernetes, Name: "web", Object: "deploy/web", Replicas: 1, Port: 80, Startup: 30 * time.Second, StopGrace: 5 * time.Second,
+			Kind: Kubernetes, Name: "web", Object: "deploy/web", Replicas: 1, Port: 80, Startup: 2 * time.Minute, StopGrace: 5 * time.Second,
 			Readiness:  Probe{Interval: 100 * time.Millisecond, Timeout: time.Second},
 			Containers: []Container{{Name: "app", Tune: true, Bounds: Bounds{CPUMin: 50, CPUMax: 4000, MemoryMin: 16 * MiB, MemoryMax: 4 * GiB}}},
 		},
-		Traffic: Traffic{Protocol: HTTP1, Timeout: 10 * time.Second, MaxInFlight: 1000, Arrivals: Uniform, Seed: 1,
-			Hits: []Hit{{Name: "home", Weight: 1, Method: "GET", Path: "/"}}},
+		Traffic: Traffic{Protocol: HTTP1, Timeout: 10 * time.Second, MaxInFlight: 1000, Arrivals: Poisson, Seed: 1,
+			Users: &Users{Count: 200, HitsPerVisit: 20},
+			Hits:  []Hit{{Name: "home", Weight: 1, Method: "GET", Path: "/"}}},
 		Scenarios: []Scenario{
 			{Name: "s", Kind: Soak, Stages: []Stage{{From: 1.5, To: 1.5, For: time.Minute}}},
 			{Name: "r", Kind: Steps, Stages: []Stage{{From: 10, To: 10, For: 5 * time.Second}, {From: 20, To: 20, For: 5 * time.Second}, {From: 30, To: 30, For: 5 * time.Second}}},
 		},
 		SLOs: []SLO{{Metric: metric.ResponseTime, Quantile: 0.999, Strict: true, Time: time.Second, Text: "p99.9 < 1s"}},
-		Tuning: Tuning{Start: Ample, CPU: true, Memory: true, QoS: Burstable, CPURequest: WarmUsage, MaxTrials: 24, MaxTime: 30 * time.Minute,
+		Tuning: Tuning{Start: Ample, CPU: true, Memory: true, QoS: Keep, CPURequest: WarmUsage, MaxTrials: 24, MaxTime: 90 * time.Minute,
 			MemoryLimit: KeepLimit, PileUp: PileUp{Requests: 16, Stall: 30 * time.Second, MaxInFlight: 1024},
-			Headroom: Headroom{CPU: 0.2, Memory: 0.2}, Probe: "r", Confirm: "s", Prices: DefaultPrices()},
+			Headroom: Headroom{CPU: 0.2, Memory: 0.2, CPURequest: new(0.05)}, Probe: "r", Confirm: "s", Prices: DefaultPrices()},
 	}
 	if diff := cmp.Diff(want, f, cmp.Comparer(Secret.Equal)); diff != "" {
 		t.Error(diff)
@@ -216,4 +218,26 @@ func TestInitTextsAreRead(t *testing.T) {
 	golden.Check(t, "testdata/init_url.yaml", texts["url"])
 	golden.Check(t, "testdata/init_command.yaml", texts["command"])
 	golden.Check(t, "testdata/init_object.yaml", texts["object"])
+}
+
+func TestAMissingKeyMeansWhatAGeneratedFileSays(t *testing.T) {
+	service := Workload{Object: "deployment/web", Namespace: "shop", Replicas: 1, Port: 80}
+	service.Containers = []Container{{Name: "app"}}
+	job := service
+	job.Object = "job/report"
+	optional := regexp.MustCompile(`(?m)^(tuning:\n( .*\n)*|  (startup|timeout|protocol|replicas): .*\n)`)
+	for name, generated := range map[string][]byte{
+		"a command": InitCommand([]string{"./server"}, ""),
+		"a service": InitObject(service, Guess{Path: "/", Rate: 10, SLOs: []string{"p99 < 1s"}}),
+		"a Job":     InitObject(job, Guess{}),
+	} {
+		want, err := Read("generated.yaml", generated, Environment{})
+		got, errOfBare := Read("bare.yaml", optional.ReplaceAll(generated, nil), Environment{})
+		if err != nil || errOfBare != nil || !optional.Match(generated) {
+			t.Fatal(name, err, errOfBare)
+		}
+		if diff := cmp.Diff(want, got, cmp.Comparer(Secret.Equal)); diff != "" {
+			t.Errorf("%s: %s", name, diff)
+		}
+	}
 }

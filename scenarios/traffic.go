@@ -199,7 +199,7 @@ const DefaultMaxInFlight = 1000
 
 func defaultTraffic() Traffic {
 	return Traffic{
-		Protocol: HTTP1, Timeout: 10 * time.Second, MaxInFlight: DefaultMaxInFlight, Arrivals: Uniform, Seed: 1,
+		Protocol: HTTP1, Timeout: 10 * time.Second, MaxInFlight: DefaultMaxInFlight, Arrivals: Poisson, Seed: 1,
 	}
 }
 
@@ -227,7 +227,8 @@ func trafficFields(d *draft) []field {
 			doc: "The number of connections to each replica. Raise it if some of your server's worker processes get no requests. Default: as many as needed for http/1.1, and normally 32 for http/2 and grpc."},
 		{key: "max_in_flight", value: scalar(&t.MaxInFlight, whole(1, 1_000_000)),
 			doc: "Cap on the requests in flight, divided among the replicas. Further requests are dropped, and count as errors."},
-		{key: "arrivals", value: scalar(&t.Arrivals, choice(Uniform, Poisson)), doc: "How requests are spaced: evenly, or at random with the same mean rate."},
+		{key: "arrivals", value: scalar(&t.Arrivals, choice(Uniform, Poisson)),
+			doc: "How requests are spaced: evenly, or at random with the same mean rate."},
 		{key: "seed", value: scalar(&t.Seed, seed()), doc: "The random seed that decides which request is sent when."},
 		{key: "hits_per_connection", value: scalar(&t.HitsPerConnection, whole(0, 1_000_000_000)), doc: "Closes a connection after that many requests. 0: never."},
 		{key: "connection_lifetime", value: scalar(&t.ConnectionLifetime, duration(0, longest)), doc: "Closes a connection after that time. 0s: never."},
@@ -243,7 +244,9 @@ func trafficFields(d *draft) []field {
 		{key: "login", value: optional(&t.Login, loginValue),
 			doc: "An unmeasured [log-in request](load.md#a-log-in) that gets a token or a session for the other requests."},
 		{key: "users", value: optional(&t.Users, usersValue),
-			doc: "[Simulated users](load.md#sessions-and-cookies) that keep cookies. Not available with gRPC or `traffic.command`."},
+			doc: "[Simulated users](load.md#sessions-and-cookies) that keep cookies. " +
+				"Not available with gRPC or `traffic.command`. " +
+				"Default without a log-in: 200 users with 20 requests per visit."},
 		{key: "setup", value: list(&t.Setup, 1, aroundValue), doc: "Unmeasured requests, sent once and in order before each load test, for example to create test data."},
 		{key: "teardown", value: list(&t.Teardown, 1, aroundValue), doc: "Unmeasured requests, sent once and in order after each load test."},
 		{key: "command", value: list(&t.Command, 1, func(s *string) value { return scalar(s, anyText()) }),

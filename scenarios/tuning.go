@@ -90,18 +90,16 @@ type Tuning struct {
 type Headroom struct {
 	CPU    float64 `json:"cpu_ratio"`
 	Memory float64 `json:"memory_ratio"`
-	// CPURequest replaces CPU for a request that follows the warm usage; nil: it does not.
+	// CPURequest replaces CPU for a request that follows the warm usage. Results of earlier versions may lack it.
 	CPURequest *float64 `json:"cpu_request_ratio,omitempty"`
 }
-
-// DefaultHeadroom is that of a file that names none.
-func DefaultHeadroom() Headroom { return Headroom{CPU: 0.2, Memory: 0.2} }
 
 // DefaultTuning returns the tuning of a scenario file that has no such section.
 func DefaultTuning() Tuning {
 	return Tuning{
-		Start: Ample, QoS: Burstable, CPURequest: WarmUsage, MemoryLimit: KeepLimit, PileUp: DefaultPileUp(),
-		MaxTrials: 24, MaxTime: 30 * time.Minute, Headroom: DefaultHeadroom(), Prices: DefaultPrices(),
+		Start: Ample, QoS: Keep, CPURequest: WarmUsage, MemoryLimit: KeepLimit, PileUp: DefaultPileUp(),
+		MaxTrials: 24, MaxTime: 30 * time.Minute, Prices: DefaultPrices(),
+		Headroom: Headroom{CPU: 0.2, Memory: 0.2, CPURequest: new(0.05)},
 	}
 }
 
@@ -133,14 +131,16 @@ func tuningFields(t *Tuning, d *tuningDraft) []field {
 		{key: "budget", value: object(nil, "tuning.budget", func() []field {
 			return []field{
 				{key: "trials", value: scalar(&t.MaxTrials, whole(1, 1000)), doc: "The maximum number of trials in a search. A few final checks, such as the burst, run on top of this number."},
-				{key: "time", value: scalar(&t.MaxTime, duration(time.Second, longest)), doc: "The time limit for all trials together."},
+				{key: "time", value: scalar(&t.MaxTime, duration(time.Second, longest)),
+					doc: "The time limit for all trials together. " +
+						"Default: 90m in a cluster, 60m in Docker, 4h for a Job, and otherwise 30m."},
 			}
 		}), doc: "Limits the duration of `tune` and its number of trials."},
 		{key: "headroom", value: object(nil, "tuning.headroom", func() []field {
 			return []field{
 				{key: "cpu", value: scalar(&t.Headroom.CPU, percent(0, 2)), doc: "The margin for CPU requests and limits."},
 				{key: "cpu_request", value: optional(&t.Headroom.CPURequest, func(ratio *float64) value { return scalar(ratio, percent(0, 2)) }),
-					doc: "The margin for a CPU request that follows the warm usage. Default: the same as `cpu`."},
+					doc: "The margin for a CPU request that follows the warm usage. Default: 5%."},
 				{key: "memory", value: scalar(&t.Headroom.Memory, percent(0, 2)), doc: "The margin for memory limits. Memory requests normally get half this margin."},
 			}
 		}), doc: "The safety margin on top of what the trials needed. Plimsoll raises it if a trial at the recommended value fails."},

@@ -24,8 +24,12 @@ func usersValue(u *Users) value {
 	})
 }
 
-func (r *reader) checkUsers(t *Traffic) {
+// finishUsers gives users to HTTP traffic that has neither users nor a log-in. Without them, a service might keep a
+// session for each request.
+func (r *reader) finishUsers(t *Traffic) {
 	switch {
+	case t.Users == nil && t.Login == nil && len(t.Command) == 0 && t.Protocol != GRPCP:
+		t.Users = &Users{Count: 200, HitsPerVisit: 20}
 	case t.Users == nil:
 	case len(t.Command) > 0:
 		r.problem(r.at(&t.Users), "the command sends the requests, so Plimsoll can't add cookies to them; remove this, and keep cookies in the command's own test")

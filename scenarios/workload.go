@@ -156,7 +156,8 @@ func workloadVariants(w *Workload) []variant {
 	replicas := field{key: "replicas", value: scalar(&w.Replicas, whole(1, 1000)),
 		doc: "How many replicas share the load. In a cluster, one test Pod gets the rate divided by this number."}
 	startup := field{key: "startup", value: scalar(&w.Startup, duration(100*time.Millisecond, time.Hour)),
-		doc: "How long a replica may take to become Ready before the trial fails."}
+		doc: "How long a replica may take to become Ready before the trial fails. " +
+			"Default: 2m in a cluster or in Docker, and otherwise 30s."}
 	containers := func(doc string, of func(*Container) []field) field {
 		return must(field{key: "containers", doc: doc, value: list(&w.Containers, 1, func(c *Container) value {
 			c.Tune = true

@@ -11,7 +11,7 @@ import (
 // soakOf lasts so long at 100 hits/s, after a start of 8 s of CPU time in 5 s.
 func soakOf(length time.Duration, second func(at time.Duration) ContainerSecond) (Goal, Trial) {
 	goal := Goal{Scenarios: []scenarios.Scenario{{Name: "soak", Kind: scenarios.Soak, Stages: []scenarios.Stage{{From: 100, To: 100, For: 2 * time.Minute}}}},
-		Limits: []Searched{{Limit: Limit{"app", Memory}}}, Tuning: scenarios.Tuning{Headroom: scenarios.DefaultHeadroom()}}
+		Limits: []Searched{{Limit: Limit{"app", Memory}}}, Tuning: scenarios.Tuning{Headroom: scenarios.Headroom{CPU: 0.2, Memory: 0.2}}}
 	t := Trial{Number: 7, Step: Step{Purpose: Confirm, Scenario: "soak", Settle: &Settle{Most: time.Hour, Sizing: true}},
 		Observation: Observation{Window: length, Startup: new(5 * time.Second), Load: &Load{Offered: 100},
 			Containers: []ContainerUse{{Container: "app", CPU: new(0.01), StartupCPU: new(8.0)}}}}

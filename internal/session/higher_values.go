@@ -59,7 +59,7 @@ func (c CheckConfig) findHigherValues(ctx context.Context, s *session, tested su
 // tuningOfSearch returns the tuning of the search that follows a check, which raises only what the check found lacking.
 func (c CheckConfig) tuningOfSearch(t scenarios.Tuning, checked reports.Run) scenarios.Tuning {
 	t.RaiseOnly = true
-	if t.QoS == scenarios.Burstable { // the default, which would add a CPU limit
+	if t.QoS == scenarios.Burstable { // which would add a CPU limit
 		t.QoS = scenarios.Keep
 	}
 	if checked.Check.LacksOnlyCPU(checked.Goal, checked.Trials) {

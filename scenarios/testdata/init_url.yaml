@@ -16,7 +16,7 @@ traffic:
   # http/1.1, http/2 or grpc.
   protocol: http/1.1
   # How long one request may take before it counts as an error.
-  timeout: 5s
+  timeout: 10s
   hits:
     - name: main
       method: GET

@@ -45,7 +45,7 @@ func (r Retired) forget(prefix string) {
 // headroom, that release went on with the default headroom, which the log does not record.
 func (r Retired) FillHeadroom(file, goal *scenarios.Tuning) {
 	if r[".goal.tuning.safety_ratio"] != nil {
-		file.Headroom = scenarios.DefaultHeadroom()
-		goal.Headroom = scenarios.DefaultHeadroom()
+		file.Headroom = scenarios.Headroom{CPU: 0.2, Memory: 0.2}
+		goal.Headroom = file.Headroom
 	}
 }
