@@ -89,7 +89,24 @@ func whyFound(r Run) string {
 	if longest > soak {
 		text += " An earlier soak lasted " + units.Time(longest) + "."
 	}
-	return text
+	return text + ageText(r)
+}
+
+// ageText returns a sentence that says how far the service was aged when its requests were measured. It returns "" if
+// nobody has looked whether the service shares a dependency.
+func ageText(r Run) string {
+	soak, _ := lastOf(r.Trials, func(t trial.Trial) bool { return passed(t) && t.Step.Settle != nil })
+	switch o := soak.Observation; {
+	case o.WasAged():
+		return fmt.Sprintf(" The service was first aged by %s, the traffic of %s.",
+			units.Count(int(o.Aged.Hits), "request"), units.Time(o.Aged.Traffic.Round(time.Minute)))
+	case o.Aged != nil:
+		return " The service was not aged, because " + clean(o.Aged.Discarded) + "."
+	case o.Isolated != nil && !*o.Isolated && o.Load != nil:
+		return fmt.Sprintf(" The service shares a dependency, so only the soak's %s have aged it.",
+			units.Count(int(o.Load.Hits), "request"))
+	}
+	return ""
 }
 
 // slowGrowth has a sentence for each container whose memory still rose at the end of the last soak that waited for it.

@@ -77,6 +77,8 @@ func StepText(g trial.Goal, s trial.Step) string {
 		return units.Count(s.Replicas, "Pod") + " at " + units.Rate(s.Rate)
 	case s.Replicas > 0 && s.Rate > 0:
 		return envelopeStep(g, s)
+	case s.Purpose == trial.Age:
+		return "ageing at up to " + units.Rate(s.Rate)
 	case s.Purpose == trial.LiveData && s.Rate > 0:
 		return "leak test at " + units.Rate(s.Rate)
 	case s.Purpose == trial.LiveData:
@@ -92,7 +94,7 @@ func StepText(g trial.Goal, s trial.Step) string {
 	case s.Purpose == trial.Probe && len(s.Parts) > 0:
 		return partsText(g.Application, s)
 	case s.Purpose == trial.Room && len(s.CollectedHeaps) > 0:
-		return "soak for the JVM's live data"
+		return "soak for the heap's live data"
 	case s.Purpose == trial.Room && c != nil:
 		return "room for " + clean(c.Limit.String())
 	case s.Purpose == trial.Room:

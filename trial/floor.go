@@ -20,6 +20,7 @@ const (
 	FromUsage      FloorSource = "used"       // a request that is computed from usage, which no trial tests
 	FromHeap       FloorSource = "heap"       // room for a full heap, or a heap with room for its data
 	FromPileUp     FloorSource = "pile_up"    // room for the requests that wait while the dependencies hang
+	FromGenerous   FloorSource = "generous"   // a first limit that costs nothing
 	FromFailure    FloorSource = "failed"     // a step above a value that should have passed, and did not
 	FromProduction FloorSource = "production" // what the live Pods need
 	FromConfigured FloorSource = "configured" // a cache, a buffer or a tmpfs whose size the user has set

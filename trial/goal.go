@@ -32,6 +32,9 @@ type Goal struct {
 	GuaranteedPod bool `json:"guaranteed_pod,omitempty"`
 	// Startup is how long a replica may take to become Ready; 0: not known.
 	Startup time.Duration `json:"startup_ns,omitempty"`
+	// ProbeBudget is the time after which a startup or liveness probe kills a container that has not started. It is 0
+	// without such a probe.
+	ProbeBudget time.Duration `json:"probe_budget_ns,omitempty"`
 	// Shaped: the load can take shapes that the file does not have, such as a burst. That of another program can't.
 	Shaped bool `json:"shaped_load,omitempty"`
 	// MakesStalls is true if the dependencies of the workload can be made to hang in a trial.
@@ -158,7 +161,7 @@ func (s Step) Load(scenario scenarios.Scenario) scenarios.Scenario {
 	if s.Purpose == Stalled {
 		return withStall(scenario, s.Rate, s.For)
 	}
-	if s.Purpose == LiveData && s.Rate > 0 {
+	if (s.Purpose == LiveData || s.Purpose == Age) && s.Rate > 0 {
 		return scenarios.Scenario{Name: scenario.Name, Kind: scenario.Kind, SLOs: scenario.SLOs,
 			Stages: []scenarios.Stage{{From: s.Rate, To: s.Rate, For: s.For}}}
 	}

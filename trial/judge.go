@@ -28,7 +28,7 @@ import (
 // A failure on a machine whose CPUs others took is inconclusive. A stall and a leak test have rules of their own.
 func Judge(goal Goal, step Step, o Observation) Verdict {
 	j := newJudging(goal, step, o)
-	if step.Purpose == LiveData {
+	if step.Purpose == LiveData || step.Purpose == Age {
 		return j.leakTestVerdict()
 	}
 	if step.Soak() && o.Job == nil {

@@ -17,9 +17,9 @@ import (
 
 // Chosen by simulation: go run ./bench/tuner -memory.
 const (
-	// steadyHorizon replaces horizon for growth that is measured. Otherwise a leak would pass once it is small beside
-	// all that has leaked.
-	steadyHorizon = 3 * time.Hour
+	// SteadyHorizon is the time for which a limit covers measured growth. Otherwise a leak would pass once it is small
+	// beside all that has leaked.
+	SteadyHorizon = 3 * time.Hour
 	// In less than leastWritten every service that warms up looks like a leak. A trial that can't go on must last that long to show one.
 	leastWritten = 50 * time.Second
 	// leastHeadroom lets memory settle that has less than this share of room left, as a page cache or a greedy heap does.
@@ -69,6 +69,9 @@ func judgeMemory(goal Goal, step Step, o Observation, i int) memoryTrend {
 		if room := max(heapRoom*data.Level, leastHeapRoom); !data.staysWithin(room, room) {
 			return data
 		}
+		if !heap.Fillable { // only a JVM is started with a full heap
+			ceiling = 0
+		}
 	}
 	m.settled = m.staysWithin(m.headrooms(goal, step, searched, ceiling))
 	return m
@@ -95,15 +98,19 @@ func (m memoryTrend) headrooms(goal Goal, step Step, l Searched, ceiling float64
 	return ofRequest, ofLimit
 }
 
-// staysWithin reports whether more growth fits into the headrooms. Only growth beyond the noise counts against the
-// request. A limit kills, so growth that noise may hide counts against the limit too.
+// staysWithin reports whether more growth fits into the headrooms. The values will cover measured growth that is too
+// slow to be a leak. Only growth beyond the noise counts against the request. A limit kills, so growth that noise may
+// hide counts against the limit too.
 func (m memoryTrend) staysWithin(ofRequest, ofLimit float64) bool {
 	if m.Level == 0 {
 		return false
 	}
 	certain := m.PerHour - m.noise/2
-	exceedsRequest := certain*m.span() > memoryNoise && certain*steadyHorizon.Hours() > ofRequest
-	return !exceedsRequest && (m.PerHour+m.noise)*horizon.Hours() <= ofLimit
+	exceedsRequest := certain*m.span() > memoryNoise && certain*SteadyHorizon.Hours() > ofRequest
+	if m.Steady && m.PerHour < LeastLeak {
+		return m.noise*horizon.Hours() <= ofLimit+(SteadyHorizon-horizon).Hours()*m.PerHour
+	}
+	return (!exceedsRequest || certain < LeastLeak) && (m.PerHour+m.noise)*horizon.Hours() <= ofLimit
 }
 
 // requestToConfirm may lie far above what the copy holds, as when production uses more. Growth below it changes no

@@ -37,8 +37,10 @@ type Observation struct {
 	// Applying is the time until the settings were in force and all replicas Ready; 0: not measured.
 	Applying time.Duration `json:"applying_ns,omitempty"`
 	// Fresh: every replica was started for this trial.
-	Fresh bool  `json:"fresh_replicas"`
-	Load  *Load `json:"load,omitempty"`
+	Fresh bool `json:"fresh_replicas"`
+	// Aged is absent unless the step has an Ageing. All other figures, except those of the start, are from after it.
+	Aged *Aged `json:"aged,omitempty"`
+	Load *Load `json:"load,omitempty"`
 	// Reader of the counters; nil: Plimsoll itself, or not known.
 	Reader *Place `json:"counters_read_by,omitempty"`
 	// Containers by replica, then in the order of the file.

@@ -50,6 +50,8 @@ const (
 	leastSpan = 2 * time.Minute
 	// CPU per hit has settled if it changes by less than cpuChange in that quarter.
 	cpuChange = 0.1
+	// longestWarming is how long a soak waits for a service that still gets faster, whose request is then a little high.
+	longestWarming = 5 * time.Minute
 	// leastSamples give a slope with a bound. A kubelet has some more in two minutes.
 	leastSamples = 6
 )
@@ -171,7 +173,9 @@ func UnsettledIn(goal Goal, step Step, o Observation) (all []Unsettled) {
 	from, to := constantPart(load, step.Settle != nil)
 	for i, c := range o.Containers {
 		if step.sizes() && load.Kind == scenarios.Soak && atLeast(c.CPU, noticeableCores) {
-			add(courseOf(Growth{Metric: metric.CPUUse, Container: c.Container, Replica: c.Replica}, o, i).between(from, to).asCPU(c))
+			perHit := courseOf(Growth{Metric: metric.CPUUse, Container: c.Container, Replica: c.Replica}, o, i)
+			u, settled := perHit.between(from, to).asCPU(c)
+			add(u, settled || (!u.Risk() && o.Window >= longestWarming))
 		}
 	}
 	return all

@@ -42,6 +42,7 @@ const (
 	Quota    Purpose = "quota"     // the soak with the CPU requests as limits, as on a full node
 	Burst    Purpose = "burst"     // a short burst, from which the workload has to recover
 	LiveData Purpose = "live_data" // a part of the leak test, which follows a soak
+	Age      Purpose = "age"       // the fast load within a soak that has an Ageing; no trial of its own
 	Scaling  Purpose = "scaling"   // the load that a Pod has before an HPA's new Pod is Ready
 	Stalled  Purpose = "stall"     // the peak rate, while the dependencies hang
 )
@@ -61,7 +62,10 @@ type Step struct {
 	Standard *Standard `json:"standard,omitempty"`
 	// Settle lets the load go on past these lengths; nil: it does not.
 	Settle *Settle `json:"settle,omitempty"`
-	// KeptLimits names the containers whose memory limit stays. The load does not go on for noise that can't reach it.
+	// Ageing is absent unless the replicas get a fast load before this soak.
+	Ageing *Ageing `json:"ageing,omitempty"`
+	// KeptLimits names the containers whose memory limit stays, or is generous. The load does not go on for noise that
+	// can't reach that limit.
 	KeptLimits []string `json:"kept_limits,omitempty"`
 	// KnownLevels names those of them whose request production sets. Nor does it go on for growth that can't reach it.
 	KnownLevels []string `json:"known_levels,omitempty"`
@@ -129,7 +133,7 @@ func Interruption(ctx context.Context) string {
 // RunTrial runs one trial and judges it. The error is the runner's.
 func RunTrial(ctx context.Context, goal Goal, step Step, number int, runner Runner, clock func() time.Duration) (Trial, error) {
 	began := clock()
-	observation, err := runner.RunTrial(ctx, step)
+	observation, err := observe(ctx, goal, step, runner)
 	if err != nil {
 		return Trial{}, fmt.Errorf("trial %d: %w", number, err)
 	}

@@ -127,7 +127,7 @@ func offered(o Observation, from, to float64) float64 {
 // compiler is at work. Otherwise the p95 would be that of the warm-up.
 func (c course) withoutWarmUp() course {
 	half := len(c.at) / 2
-	isShort := c.span() < (leastSpan * 3 / 4).Hours()
+	isShort := c.span() < (agedWindow * 3 / 4).Hours()
 	if isShort || lists.Mean(c.values[:half]) <= (1+cpuChange)*lists.Mean(c.values[half:]) {
 		return c
 	}

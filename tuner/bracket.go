@@ -21,12 +21,6 @@ const (
 	farBelow = 0.2
 	// The need for CPU mostly lies between these multiples of the usage.
 	leastOfUsage, mostOfUsage = 1.05, 2.2
-	// freeRatio replaces the other ratios for a CPU limit that costs nothing, and is its step after a failure.
-	freeRatio = 2
-	// freeGuess is the multiple of the usage at which the search for that limit begins.
-	freeGuess = 2.5
-	// periodsPerSecond is how often the kernel renews the quota of a CPU limit.
-	periodsPerSecond = 10
 )
 
 // bracket is what the short trials say about one limit: low is too little, high is enough.
@@ -48,8 +42,6 @@ type bracket struct {
 	retry int64
 	// earlierNeed is what an earlier search found; 0: none did.
 	earlierNeed int64
-	// isFree is true for a CPU limit that costs nothing, because the request does not follow it.
-	isFree bool
 }
 
 // newBracket begins with the usage in the first trial.
@@ -68,31 +60,6 @@ func newBracket(l trial.Searched, steps trial.Steps, first *trial.Trial) bracket
 		b.high, b.passed = b.ample, first
 	}
 	return b
-}
-
-// widen prepares the search for a CPU limit that costs nothing. Its first guess is meant to pass: a multiple of the
-// usage in the first trial, plus the CPU that lets one HTTP request end within one period of the quota.
-func (b *bracket) widen(first *trial.Trial) {
-	b.isFree = true
-	if rate, cores, measured := first.PodUse(b.Container); measured && rate > 0 && b.lowIsUsage {
-		forOneHit := min(cores/rate*periodsPerSecond, 1)
-		b.high = min(max(b.roundUp(1000*(freeGuess*cores+forOneHit)), b.Min), b.ample)
-		b.passed = nil
-	}
-	if b.high == b.ample {
-		b.passed = first
-	}
-}
-
-// nextFree returns the next value for a limit that costs nothing, or 0 once a value has passed that is near enough.
-func (b *bracket) nextFree() int64 {
-	switch {
-	case b.passed == nil && b.high < b.ample:
-		return b.high
-	case b.lowIsUsage && b.failed == nil:
-		return 0
-	}
-	return b.next(freeRatio * fineRatio) // the steps of a cluster round a doubled value up
 }
 
 func (b *bracket) roundUp(x float64) int64 { return b.steps.RoundUp(b.Resource, x) }
@@ -123,9 +90,6 @@ func (b *bracket) record(t *trial.Trial) {
 	}
 	if value >= b.high {
 		b.high, b.passed, b.measured = min(b.steps.Up(b.Resource, value*3/2+1), b.ample), nil, false
-		if b.isFree {
-			b.high = min(b.steps.Up(b.Resource, value*freeRatio), b.ample)
-		}
 	}
 	if b.passed == nil && b.throttled > 0 { // the guess may be just above, and would fail too
 		b.high = min(max(b.high, b.roundUp(float64(value)*(1+b.throttled))), b.ample)
@@ -174,8 +138,6 @@ func (b *bracket) text() string {
 		return fmt.Sprintf("it used %s; can it do with less?", high)
 	case b.earlierNeed > 0 && b.failed == nil && b.held == 0:
 		return fmt.Sprintf("%s failed earlier; does it still?", low)
-	case b.failed == nil && b.isFree:
-		return fmt.Sprintf("a limit above the request costs nothing; is %s enough?", high)
 	case b.failed == nil && b.passed == nil:
 		return fmt.Sprintf("its usage suggests a need between %s and %s", low, high)
 	case b.failed == nil:

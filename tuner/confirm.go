@@ -65,6 +65,8 @@ func (s *search) confirm() trial.Step {
 		step.Reason, step.KilledBefore = p.failed.Verdict.Why+": once more", nil
 		before = []trial.Step{step}
 		stallsFirst = false
+	case s.awaitsCollector():
+		stallsFirst = false
 	case s.soaks.failed > 0, s.soaks.growing, s.soaks.filling != nil, s.awaitsLiveData():
 		before, after = nil, append(before, after...)
 		stallsFirst = false
@@ -92,14 +94,14 @@ func (s *search) confirm() trial.Step {
 	return s.derived()
 }
 
-// tightensALimit reports whether a limit is lowered or added, or whether the user has asked for the lowest. Memory does
-// not count after a stall, whose backlog is worse than any burst.
+// tightensALimit reports whether a limit is lowered, or added without being generous, or whether the user has asked for
+// the lowest. Memory does not count after a stall, whose backlog is worse than any burst.
 func (s *search) tightensALimit() bool {
 	stalled := s.hasSurvivedAStall()
 	asksForLowest := s.goal.Tuning.MemoryLimit != scenarios.KeepLimit
 	return (asksForLowest && !stalled) || slices.ContainsFunc(s.limits, func(l limit) bool {
 		limit, today := l.sizes.Limit.Amount, s.goal.Before.Limit(l.Limit)
-		tightens := limit > 0 && (today == 0 || limit < today)
+		tightens := limit > 0 && (today == 0 || limit < today) && l.sizes.Limit.Floors[0].Source != trial.FromGenerous
 		return tightens && (l.Resource == trial.CPU || !stalled)
 	})
 }
@@ -169,7 +171,8 @@ func proofName(step trial.Step) string {
 	return "scenario " + step.Scenario
 }
 
-// readProof repeats a failure before it raises a limit, unless a kill or a heavier load explains it: one slow trial may be chance.
+// readProof raises the limit that explains a failure, because no printed value may have failed. A failure that no limit
+// explains is repeated.
 func (s *search) readProof(t *trial.Trial) {
 	p := &s.proofs
 	if t.Verdict.Judgement == trial.Pass {
@@ -178,13 +181,11 @@ func (s *search) readProof(t *trial.Trial) {
 	}
 	p.failed, p.row = t, p.row+1
 	heavier := s.goal.Scenario(t.Step.Scenario).PeakRate() / s.goal.Scenario(s.goal.Tuning.Probe).PeakRate()
-	switch l := s.toRaise(t); {
-	case l == nil:
-		p.stuck = p.row >= maxAmpleFailures
-	case p.row > 1 || len(t.Observation.Kills) > 0 || heavier > fineRatio:
+	if l := s.toRaise(t); l != nil {
 		l.raise(t, heavier)
 		p.row, p.raises = 0, p.raises+1
 	}
+	p.stuck = p.row >= maxAmpleFailures
 }
 
 // toRaise is the likeliest suspect of a failed trial that may get more; nil if there is none. A kill leaves no doubt, nor does memory that

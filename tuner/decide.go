@@ -17,10 +17,11 @@ import (
 // Decide returns the next step of a search, or its result. The same trials always give the same step.
 //
 //  1. One trial with ample limits shows what the workload uses, and how long trials have to be if the file leaves that open.
-//  2. Each limit in turn is searched, as long as that can change its value. Memory goes down from what was used, and CPU is bisected.
+//  2. Each limit that costs money is searched, as long as that can change its value. Memory goes down from what was
+//     used, and CPU is bisected.
 //  3. internal/sizing/policy turns all that is known into values.
-//  4. A stall, every scenario, a soak and a burst confirm exactly these values, on fresh replicas. The soak lasts
-//     until the service has settled. If one of them fails, the limit that was hit goes up.
+//  4. A stall, every scenario, a soak and a burst confirm exactly these values, on fresh replicas. The soak ages the
+//     service first, and lasts until the service has settled. If one of them fails, the limit that was hit goes up.
 //
 // A trial tries one limit. Those found before it are at their recommended values, the others are ample. Of an application, it tries one
 // limit of each workload.
@@ -110,11 +111,8 @@ func (s *search) toTry(l *limit) int64 {
 	if s.together {
 		value = l.next(coarseRatio)
 	}
-	if l.isFree {
-		value = l.nextFree()
-	}
 	switch decides := l.sizes.Tested.Floors[0].Source; {
-	case l.warm:
+	case l.warm, l.awaitsCollector, !l.collects && policy.MemoryLimitCostsNothing(s.goal, l.facts):
 		return 0
 	case l.facts.Earlier > 0 && l.failed != nil && (l.measured || l.high == l.earlierNeed):
 		return 0 // the earlier result holds
@@ -208,7 +206,7 @@ func (s *search) probe(i int, value int64) trial.Step {
 	l := &s.limits[i]
 	step := s.step(trial.Probe, s.goal.Tuning.Probe, fmt.Sprintf("%s: %s", l.Limit, l.question()))
 	for j := i + 1; j < len(s.limits); j++ {
-		if later := &s.limits[j]; !later.warm {
+		if later := &s.limits[j]; !later.warm && !policy.MemoryLimitCostsNothing(s.goal, later.facts) {
 			step.Settings = step.Settings.With(later.Limit, later.ample)
 		}
 	}
@@ -250,7 +248,7 @@ func (s *search) spent() (all, overhead time.Duration) {
 	for i := range s.trials {
 		t := &s.trials[i]
 		all += t.Elapsed
-		if t.Observation.Complete && !t.OnBusyMachine() { // which includes a wait
+		if t.Observation.Complete && !t.OnBusyMachine() && t.Step.Ageing == nil { // those include a wait, or more load
 			overhead = max(overhead, t.Elapsed-t.Observation.LostToEvictions-t.Observation.Planned)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 // Expect guesses how many trials a search needs within its budget, and the time of their loads: one with ample limits, four for each
-// CPU limit that is searched, one for each memory limit that does not stay, and those that confirm.
+// CPU limit that is searched, one for each memory limit that is, and those that confirm.
 // Only the first is not fitted to the service.
 func Expect(g trial.Goal) (trials int, load time.Duration) { return searcherOf(g, nil).expect() }
 
@@ -40,7 +40,8 @@ func expectedProbes(g trial.Goal) (n int) {
 	for _, l := range g.Limits {
 		switch {
 		case policy.IsWarm(g, l.Limit), policy.LimitStays(g, policy.Evidence{Searched: l}):
-		case l.Resource == trial.Memory, policy.CPULimitCostsNothing(g, l.Limit):
+		case policy.MemoryLimitCostsNothing(g, policy.Evidence{Searched: l}):
+		case l.Resource == trial.Memory:
 			n++
 		default:
 			n += 4

@@ -28,9 +28,6 @@ type limit struct {
 func (s *search) newLimit(searched trial.Searched) limit {
 	l := limit{bracket: newBracket(searched, s.goal.Steps, s.firstPass), warm: policy.IsWarm(s.goal, searched.Limit)}
 	l.facts.Searched = searched
-	if policy.CPULimitCostsNothing(s.goal, searched.Limit) {
-		l.widen(s.firstPass)
-	}
 	if l.Resource == trial.Memory {
 		l.facts.Shared = sharedOf(s.firstPass, l.Container)
 		l.facts.Production = policy.ProductionOf(l.Limit, s.liveUses(l.Limit))
@@ -38,6 +35,7 @@ func (s *search) newLimit(searched trial.Searched) limit {
 		if policy.StaysUnlimited(s.goal, l.facts) { // without a limit, a full heap is a share of the node
 			l.jvm, l.facts.Heap = jvm{unlimitedHeap: l.facts.Heap}, nil
 		}
+		l.collects = l.collects || s.needsLiveDataOfNode(l)
 	}
 	return l
 }
@@ -74,6 +72,7 @@ func (s *search) size() {
 			f.FillsLimit = f.FillsLimit || f.Passed && float64(l.high) < l.held && l.earlierNeed == 0
 			f.Used, f.Files = s.memoryUsed(l.Container), s.filesBeyond(l, cmp.Or(l.filled, shownBy))
 			f.Stall = s.stallIn(l)
+			s.addLevels(l)
 		} else if f.Warm = s.warmUse(l.Container); l.warm {
 			f.Need.Amount, _ = usageOf(s.firstPass, l.Container)
 		}

@@ -19,9 +19,11 @@ const (
 // jvm is what trials can do with the heap of a container. A JVM's limit is not searched: a trial with a full heap and full collections
 // shows its live data and what it holds beside the heap, and the policy computes the limit.
 type jvm struct {
-	// fills: the short confirming trials fill the heap at the start, if the container has a JVM. collects: it has one whose live data
-	// can be read.
+	// fills is true if the short confirming trials fill the heap at the start, should the container have a JVM.
+	// collects is true if the live data of its heap is to be read.
 	fills, collects bool
+	// awaitsCollector is true until a trial has shown which collector a JVM chooses under generous first limits.
+	awaitsCollector bool
 	// readIn is the first trial that read its processes.
 	readIn int
 	// filled is the trial that has shown what it holds beside a full heap. later is what a long soak has added to that after the start.
@@ -63,24 +65,49 @@ func (s *search) findHeap(l *limit) {
 		l.fills = s.goal.FillsHeaps && heap.Fillable && l.facts.Ceiling(l.Max) < float64(l.Max)
 		l.collects, l.facts.Heap = l.fills && l.readIn > 0, new(*heap)
 		l.facts.Heap.Lean = lean
-		l.facts.FillsLimit = heap.Fillable && heap.Share > 0 && !s.staysLean(l)
+		if heap.Fillable && heap.Share > 0 {
+			stays, isTried := s.staysLean(l)
+			mayBeFree := policy.MemoryLimitCostsNothing(s.goal, policy.Evidence{Searched: l.Searched})
+			l.awaitsCollector = l.collects && !isTried && mayBeFree
+			l.facts.FillsLimit = !stays && !l.awaitsCollector
+		}
 	}
 }
 
-// staysLean is true if a JVM keeps its heap small under today's limit. It chooses its collector by its limits. So once
-// it has been lean under any, today's limit is tried, and a trial at that limit has the last word.
-func (s *search) staysLean(l *limit) (lean bool) {
+// needsLiveDataOfNode reports whether the heap of Node.js decides a memory limit. Unless its live data is read, all the
+// container's memory would count twice: as data in the heap, and as memory beside the heap.
+func (s *search) needsLiveDataOfNode(l limit) bool {
+	facts := l.facts
+	facts.Need = figureOf(s.firstPass, float64(l.high))
+	isNode := facts.Heap != nil && facts.Heap.NodeJS && s.goal.FillsHeaps && l.readIn > 0
+	return isNode && policy.SizeForTrials(s.goal, facts).Limit.Floors[0].Source == trial.FromHeap
+}
+
+// staysLean reports whether a JVM keeps its heap small under the limit that it would get if a higher limit cost
+// nothing. A JVM chooses its collector by its limits. So once it has been lean under any, that limit is tried, and a
+// trial there has the last word. isTried is true once a trial after the first has run without a filled heap.
+func (s *search) staysLean(l *limit) (lean, isTried bool) {
+	today := s.goal.Before.Limit(l.Limit)
 	for _, t := range s.trials {
-		p, _ := programIn(t, l.Container)
-		switch atToday := t.Step.Settings.Limit(l.Limit) == s.goal.Before.Limit(l.Limit); {
-		case p.Heap == nil || len(t.Step.FullHeaps) > 0:
+		if len(t.Step.FullHeaps) > 0 || t.Verdict.Judgement == trial.Inconclusive {
+			continue
+		}
+		isLater := t.Step.Purpose != trial.Begin
+		isTried = isTried || isLater
+		switch p, _ := programIn(t, l.Container); {
+		case p.Heap == nil:
 		case p.Heap.Lean:
 			lean = true
-		case atToday && t.Step.Purpose != trial.Begin:
-			return false
+		case isLater && (today == 0 || t.Step.Settings.Limit(l.Limit) == today):
+			return false, true
 		}
 	}
-	return lean
+	return lean, isTried
+}
+
+// awaitsCollector reports whether the next trial has to show the collector of a JVM, because the values depend on it.
+func (s *search) awaitsCollector() bool {
+	return slices.ContainsFunc(s.limits, func(l limit) bool { return l.awaitsCollector })
 }
 
 // hadJVM is true if an earlier result or the workload's definition shows a JVM whose heap can be filled.
@@ -109,9 +136,9 @@ func (s *search) collectedHeaps(step trial.Step) (containers []string) {
 // fullHeaps are the containers whose JVM, if they have one, fills its heap at the start of step: a heap fills sooner or later. Only a soak
 // that reads the live data may have one: otherwise a full heap would hide what grows in it.
 func (s *search) fullHeaps(step trial.Step) (containers []string) {
-	confirms := onTop(step)
 	for _, l := range s.limits {
-		if l.fills && confirms || l.collects && (l.isTriedBy(step) || slices.Contains(s.collectedHeaps(step), l.Container)) {
+		isRead := l.collects && (l.isTriedBy(step) || slices.Contains(s.collectedHeaps(step), l.Container))
+		if l.fills && !l.awaitsCollector && (onTop(step) || isRead) {
 			containers = append(containers, l.Container)
 		}
 	}
@@ -163,7 +190,8 @@ func (s *search) readUncollected(t *trial.Trial) {
 	}
 }
 
-// readFullHeap reads a trial that passed with a full heap. It returns false if the live data could not be read.
+// readFullHeap reads a trial that passed with full collections, and with a full heap if that heap is a JVM's. It returns
+// false if the live data could not be read.
 func (s *search) readFullHeap(l *limit, t *trial.Trial) bool {
 	if !l.collects {
 		return false
@@ -171,7 +199,11 @@ func (s *search) readFullHeap(l *limit, t *trial.Trial) bool {
 	if live := mostInSeconds(t, l.Container, 0, liveData); live > l.facts.LiveData.Amount {
 		l.facts.LiveData = figureOf(t, live)
 	}
-	rest := max(heldOf(t, l.Container)-l.facts.Ceiling(t.Step.Settings.Limit(l.Limit)), 1)
+	inHeap := l.facts.LiveData.Amount
+	if l.fills {
+		inHeap = l.facts.Ceiling(t.Step.Settings.Limit(l.Limit))
+	}
+	rest := max(heldOf(t, l.Container)-inHeap, 1)
 	if t.Step.Soak() {
 		l.later = mostInSeconds(t, l.Container, 0, anonymous) - mostInSeconds(t, l.Container, s.goal.Scenario(s.goal.Tuning.Probe).Duration().Seconds(), anonymous)
 	} else {
@@ -203,23 +235,10 @@ func (l *limit) hidesGrowth(soak *trial.Trial) bool {
 	return l.facts.Heap != nil && l.facts.Heap.Share > 0 && !l.collects && !l.hadAmple && value < l.Max && heldOf(soak, l.Container) > nearlyFull*l.facts.Ceiling(value)
 }
 
-// followSmallerHeap takes the usage in a probe that passed as the need, if a known heap has taken far less memory than
-// under a generous limit. Node.js may take a quarter, and stepping down to that would take many trials.
-func (l *limit) followSmallerHeap(t *trial.Trial) {
-	held := heldOf(t, l.Container)
-	used := max(workingSetOf(t, l.Container), held)
-	isFarBelow := used > 0 && used*policy.ClearlyMore < float64(l.high)
-	if l.facts.Heap != nil && l.passed == t && l.failed == nil && isFarBelow {
-		l.high = max(l.roundUp(used), l.Min)
-		l.held = held
-		l.measured = true
-	}
-}
-
 // question says what a short trial of this limit is to show.
 func (l *limit) question() string {
 	if l.collects {
-		return "what does the JVM hold beside a full heap?"
+		return "what does it hold beside its heap?"
 	}
 	return l.text()
 }

@@ -1,6 +1,7 @@
 package tuner
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,14 +13,19 @@ import (
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
 
-// settling lets a soak go on until the service has settled, as far as the budget allows, unless an earlier soak has shown the plateau.
+// settling lets a soak age the service, and go on until the service has settled, as far as the budget allows. Neither is
+// needed if an earlier soak has shown the plateau.
 func (s *search) settling(step trial.Step) trial.Step {
-	step.Settle, step.PlateauIn, step.KeptLimits, step.KnownLevels = nil, 0, nil, nil
+	step.Settle, step.Ageing, step.PlateauIn, step.KeptLimits, step.KnownLevels = nil, nil, 0, nil, nil
 	switch {
 	case !step.Soak() || !s.goal.MayGoOn(step.Scenario):
 	case step.Purpose == trial.Confirm && s.plateauHolds(step.Settings):
 		step.PlateauIn = s.soaks.plateau.Number
+		if s.soaks.plateau.Observation.WasAged() {
+			step = s.goal.Shortened(step)
+		}
 	default:
+		step = s.withAgeing(step)
 		most := max(s.timeToSettle(step), step.Lengths.Window)
 		if step.Purpose == trial.Room && s.soaks.last != nil { // it has to outlast the soak that it is to explain
 			step.Lengths = &trial.Lengths{Warmup: step.Lengths.Warmup, Window: min(max(step.Lengths.Window, s.soaks.last.Observation.Window.Round(time.Second)), most)}
@@ -28,6 +34,23 @@ func (s *search) settling(step trial.Step) trial.Step {
 		s.addKeptLimits(&step)
 	}
 	return step
+}
+
+// withAgeing returns the soak with a fast load before it, unless such a load has been of no use in this search.
+func (s *search) withAgeing(soak trial.Step) trial.Step {
+	passed := s.firstPass
+	for i, t := range s.trials {
+		if t.Observation.Aged != nil && !t.Observation.WasAged() {
+			return soak
+		}
+		if t.Verdict.Judgement == trial.Pass && t.Step.Rate == 0 {
+			passed = &s.trials[i]
+		}
+	}
+	if passed == nil || s.together {
+		return soak
+	}
+	return s.goal.WithAgeing(soak, *passed)
 }
 
 // addKeptLimits spares a soak the wait for a level that no limit depends on. The request still does, unless the live
@@ -40,6 +63,9 @@ func (s *search) addKeptLimits(soak *trial.Step) {
 		}
 	}
 	for _, l := range s.limits {
+		if l.Resource == trial.Memory && l.sizes.Limit.Floors[0].Source == trial.FromGenerous {
+			soak.KeptLimits = append(soak.KeptLimits, l.Container)
+		}
 		if !policy.LimitStays(s.goal, l.facts) || l.sizes.Limit.Floors[0].Source != trial.FromToday {
 			continue
 		}
@@ -54,6 +80,9 @@ func (s *search) addKeptLimits(soak *trial.Step) {
 func (s *search) timeToSettle(soak trial.Step) time.Duration {
 	spent, overhead := s.spent()
 	left := s.goal.Tuning.MaxTime - spent - overhead - s.goal.Scenario(soak.Scenario).Warmup
+	if soak.Ageing != nil {
+		left -= soak.Ageing.Length
+	}
 	for _, step := range confirmingOf(s.goal) {
 		left -= lengthOf(s.goal, step) + overhead
 	}
@@ -81,13 +110,12 @@ func (s *search) readSettling(t *trial.Trial) (settled bool) {
 		return false
 	}
 	if t.Step.Settle == nil {
-		s.readLongSoak(t)
 		k.shown = k.shown || (!s.goal.MayGoOn(t.Step.Scenario) && t.Step.Purpose != trial.Room)
 		return k.shown
 	}
 	for i := range s.limits {
 		switch l := &s.limits[i]; {
-		case slices.Contains(t.Step.FullHeaps, l.Container) && l.Resource == trial.Memory:
+		case slices.Contains(t.Step.CollectedHeaps, l.Container) && l.Resource == trial.Memory:
 			if !s.readFullHeap(l, t) {
 				return false
 			}
@@ -96,29 +124,39 @@ func (s *search) readSettling(t *trial.Trial) (settled bool) {
 		case l.hidesGrowth(t):
 			k.filling = l
 			return false
-		case l.Resource == trial.Memory && t.WentOn():
-			s.readLevel(l, t)
 		}
 	}
 	k.plateau, k.shown = t, true
 	return true
 }
 
-// longSoak is the length from which the level of a soak with a written length counts.
-const longSoak = 10 * time.Minute
-
-// readLongSoak reads only the first that passes: memory that takes all it gets would raise its limit with each.
-func (s *search) readLongSoak(t *trial.Trial) {
-	for i := range s.limits {
-		if l := &s.limits[i]; l.Resource == trial.Memory && !s.soaks.shown && t != s.firstPass && t.Observation.Warmup+t.Observation.Window >= longSoak {
-			s.readLevel(l, t)
+// addLevels adds to the facts of a memory limit the most that the container has held, and its slow growth. Only soaks
+// count for a program that takes more memory under a higher limit, because its short trials had other limits. Without a
+// known heap, such a program may fill any limit, so only a soak counts that had to wait for its growth.
+func (s *search) addLevels(l *limit) {
+	f := &l.facts
+	passesWithLess := f.Passed && float64(l.high) < l.held
+	wasLucky := l.failed != nil && fineRatio*stepDown*float64(l.high) > l.held // one step down may pass by chance
+	hasHeap := f.Heap != nil && f.Heap.Share > 0
+	adapts := hasHeap || (passesWithLess && !wasLucky)
+	usualFiles, _ := mappedInCluster(cmp.Or(l.passed, s.firstPass), l.Container)
+	for i := range s.trials {
+		t := &s.trials[i]
+		showsLevel := t.Step.Purpose == trial.Room && t.Step.Change != nil && len(t.Observation.Kills) == 0
+		showsNeed := !adapts || (t.Step.Soak() && (hasHeap || t.WentOn()))
+		counts := t.Verdict.Judgement == trial.Pass && t.Step.Purpose != trial.Stalled && showsNeed
+		if t.Number < s.firstPass.Number || !(counts || showsLevel) || s.hadFullHeap(t, l.Container) {
+			continue
+		}
+		files, _ := mappedInCluster(t, l.Container)
+		held := heldOf(t, l.Container) - max(files-usualFiles, 0) // the other files count as f.Files
+		f.Held = max(f.Held, held)
+		if policy.Outgrew(s.goal, trial.Memory, max(f.Level.Amount, f.Need.Amount), held) {
+			f.Level = figureOf(t, held)
 		}
 	}
-}
-
-func (s *search) readLevel(l *limit, soak *trial.Trial) {
-	if level := heldOf(soak, l.Container); policy.Outgrew(s.goal, trial.Memory, l.facts.Level.Amount, level) {
-		l.facts.Level = figureOf(soak, level)
+	if t := s.soaks.plateau; t != nil {
+		f.Growth = s.goal.SlowGrowth(*t, l.Container)
 	}
 }
 

@@ -1,7 +1,6 @@
 package tuner
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -39,6 +38,14 @@ func (s *search) derived() trial.Step {
 	}
 	if edge := soak.Verdict.UsedUp; edge != "" {
 		r.Warnings = append(r.Warnings, edge+", and more is not allowed: raise tuning.bounds, or run more replicas")
+	}
+	for _, t := range s.trials {
+		isAtValues := t.Step.Purpose != trial.Stalled && s.sameLimits(t.Step.Settings, soak.Step.Settings)
+		if isAtValues && t.Verdict.Judgement == trial.Fail {
+			r.Warnings = append(r.Warnings, fmt.Sprintf(
+				"trial %d failed at these limits, although no limit was near, and passed when it was repeated: %s",
+				t.Number, t.Verdict.Why))
+		}
 	}
 	r.AddCaveats(*soak)
 	return step
@@ -137,33 +144,6 @@ func (s *search) testedAtAnother(l *limit, e trial.Evidence) string {
 		why = "it would get that without its autoscaler"
 	}
 	return fmt.Sprintf("the limit of %s stays as it is, but was tested at %s: %s", l.Limit, l.Resource.Text(tested), why)
-}
-
-// slowerStart is how much longer than with ample limits a start may take, and nearAllowed how much of its time, without a warning.
-const slowerStart, nearAllowed = 5 * time.Second, 0.7
-
-// startup is nil if the soak did not measure it. It takes the start with the CPU requests as limits, if there was one.
-func (s *search) startup() (start *trial.Startup, warning string) {
-	t := cmp.Or(s.passed(trial.Step{Scenario: s.goal.Tuning.Confirm, Settings: s.quotas()}), s.soaks.passed)
-	if t.Observation.Startup == nil {
-		return nil, ""
-	}
-	start = &trial.Startup{Took: *t.Observation.Startup, Allowed: s.goal.Startup}
-	if first := s.firstPass; first.Observation.Startup != nil && s.goal.AllAtMax(first.Step.Settings) {
-		start.Ample = *first.Observation.Startup
-	}
-	mayLackCPU := func(c trial.ContainerUse) bool {
-		return c.StartupThrottled == nil || *c.StartupThrottled >= trial.SlowsStart
-	}
-	switch {
-	case start.Allowed > 0 && float64(start.Took) > nearAllowed*float64(start.Allowed):
-		warning = fmt.Sprintf("a start takes %s of the %s allowed, and a busy node is slower: raise the CPU, or the time that its probes allow",
-			units.Time(start.Took), units.Time(start.Allowed))
-	case s.together && !slices.ContainsFunc(t.Observation.Containers, mayLackCPU): // it may have waited for a neighbour
-	case start.Ample > 0 && start.Took > 2*start.Ample+slowerStart:
-		warning = fmt.Sprintf("a start takes %s instead of %s, so rollouts and new replicas take longer: raise the CPU limit if that matters", units.Time(start.Took), units.Time(start.Ample))
-	}
-	return start, warning
 }
 
 // Abandon ends a search from outside, with the safest values known.

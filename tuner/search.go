@@ -73,6 +73,7 @@ func newSearch(goal trial.Goal, trials []trial.Trial) *search {
 		default:
 			s.readSoak(t)
 		}
+		s.readStart(t)
 	}
 	s.size()
 	s.budget = goal.Tuning
@@ -133,7 +134,6 @@ func (s *search) readProbe(t *trial.Trial) {
 		s.readFullHeapProbe(l, t)
 	default:
 		l.record(t)
-		l.followSmallerHeap(t)
 	}
 }
 

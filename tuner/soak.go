@@ -36,10 +36,7 @@ func (s *search) readSoak(t *trial.Trial) {
 	k.unsettled = slices.DeleteFunc(trial.UnsettledIn(s.goal, t.Step, t.Observation), func(u trial.Unsettled) bool { return !u.Risk() })
 	s.readUncollected(t)
 	if t.Step.Change != nil {
-		ample := s.limitOf(t.Step.Change.Limit)
-		if ample.hadAmple = true; len(t.Observation.Kills) == 0 && len(t.Step.FullHeaps) == 0 {
-			s.readLevel(ample, t)
-		}
+		s.limitOf(t.Step.Change.Limit).hadAmple = true
 	}
 	k.outlasted = s.goal.OutlastsSoak(t.Step, t.Observation) && len(k.unsettled) > 0
 	switch {
@@ -129,7 +126,7 @@ func (s *search) afterLastSoak(step trial.Step) trial.Step {
 		step.Purpose, step.Settings = trial.Room, ampleSettings(s.goal)
 		step.Reason = k.last.Verdict.Why + ": is it a limit at all? The soak with generous limits"
 	case s.awaitsLiveData():
-		step.Purpose, step.Reason = trial.Room, "how much live data does the JVM keep? A soak with full collections, at "+s.textOf(step.Settings)
+		step.Purpose, step.Reason = trial.Room, "how much live data does its heap keep? A soak with full collections, at "+s.textOf(step.Settings)
 	case k.unexplained == 1:
 		step.Reason = k.last.Verdict.Why + ": the same soak once more, to be sure"
 	case k.last != nil && k.last.Verdict.Judgement == trial.Fail:

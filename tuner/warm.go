@@ -37,7 +37,11 @@ func (s *search) coldUses(printed trial.Settings) (all []trial.ColdUse) {
 		if b.Resource != trial.CPU || warm == nil {
 			continue
 		}
-		cold := trial.ColdUseOf(s.warmest(), b.Container, *warm)
+		young := s.warmest()
+		if young.Observation.WasAged() {
+			young = *s.firstPass
+		}
+		cold := trial.ColdUseOf(young, b.Container, *warm)
 		if cold == nil {
 			continue
 		}

@@ -37,6 +37,7 @@ func run(args []string, w io.Writer) error {
 	worst := flags.Int("worst", 0, "list this many services that ended worst")
 	growth := flags.Bool("growth", false, "measure only the verdict on growth over a soak")
 	memory := flags.Bool("memory", false, "measure only whether memory limits last, on services that fill or leak")
+	newServices := flags.Bool("first-day", false, "measure only whether the values of new services fit after 45 minutes")
 	kept := flags.Bool("kept", false, "-memory: each service has a generous limit above its request, which stays")
 	live := flags.Bool("live", false, "-memory: a live Pod holds as much as the tested one does at first")
 	applications := flags.Int("applications", 0, "measure only the search of whole applications, with so many of each size")
@@ -45,6 +46,9 @@ func run(args []string, w io.Writer) error {
 	}
 	if *applications > 0 {
 		return measureApplications(w, *applications, *seed, *show)
+	}
+	if *newServices {
+		return measureFirstDay(w, *services, *seed)
 	}
 	if *memory {
 		return measureMemory(w, *services, *seed, *show, *kept, *live)

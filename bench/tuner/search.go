@@ -26,7 +26,17 @@ type ending struct {
 	result   *trial.Result
 }
 
+// search tunes the specimen, and compares the values with its true needs.
 func search(s *specimen) (ending, error) {
+	e, err := tune(s)
+	if err == nil && e.result.Settings != nil {
+		e.judge(e.result.Settings)
+	}
+	return e, err
+}
+
+// tune runs the search and the leak test of the specimen.
+func tune(s *specimen) (ending, error) {
 	runner := sim.NewRunner(s.service, s.goal.Scenarios, s.seed)
 	runner.Goal = s.goal
 	var tested trial.Runner = runner
@@ -51,9 +61,6 @@ func search(s *specimen) (ending, error) {
 		if t.Verdict.Mode == trial.OOM || t.Verdict.Mode == trial.OOMStart {
 			e.kills++
 		}
-	}
-	if step.Result.Settings != nil {
-		e.judge(step.Result.Settings)
 	}
 	return e, nil
 }

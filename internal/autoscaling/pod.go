@@ -140,8 +140,14 @@ func OwnAfter(s Snapshot, g trial.Goal, settings trial.Settings) scenarios.Resou
 	return s.podChange(settings, g.Derives).OwnAfter()
 }
 
-// WithPod tells a search what its Pod reserves beside the containers, and whether the Pod as a whole is Guaranteed.
+// WithPod tells a search what its Pod reserves beside the containers, whether the Pod as a whole is Guaranteed, and how
+// long its probes let a start take.
 func WithPod(g trial.Goal, s Snapshot) trial.Goal {
+	for _, c := range s.Workload.Containers {
+		if probe := cmp.Or(c.Startup, c.Liveness); probe != nil && (g.ProbeBudget == 0 || probe.budget() < g.ProbeBudget) {
+			g.ProbeBudget = probe.budget()
+		}
+	}
 	g.Reserved = ReservedBeside(g.Before, s)
 	g.GuaranteedPod = s.podChange(nil, g.Derives).before().guaranteedByOwn()
 	if g.GuaranteedPod && willRequestItsLimits(g) {

@@ -30,7 +30,8 @@ func (r *run) RunTrial(ctx context.Context, step trial.Step) (trial.Observation,
 		}
 	}
 	o.Live = r.liveFacts()
-	if err == nil && ctx.Err() == nil && step.Purpose != trial.Stalled && step.Purpose != trial.LiveData {
+	isOverloaded := step.Purpose == trial.Stalled || step.Purpose == trial.LiveData || step.Purpose == trial.Age
+	if err == nil && ctx.Err() == nil && !isOverloaded {
 		r.compareCopyWithLive(ctx, &o)
 	}
 	return o, err

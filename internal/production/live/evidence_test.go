@@ -94,7 +94,7 @@ func cronJob(e *Evidence)   { e.Goal.Job, e.Deployed = &scenarios.Job{}, false }
 func after(steps ...step) *Evidence {
 	limits := []trial.Searched{{Limit: appCPU, Max: 4000}, {Limit: appMemory, Max: 4096 * mib}}
 	e := New(Workload{Deployed: true, Goal: trial.Goal{Before: valuesOf(1024), Limits: limits}})
-	e.Goal.Tuning.Headroom = scenarios.DefaultHeadroom()
+	e.Goal.Tuning.Headroom = scenarios.Headroom{CPU: 0.2, Memory: 0.2}
 	for _, step := range steps {
 		step(e)
 	}

@@ -127,7 +127,7 @@ func (s service) goal(today scenarios.Resources) trial.Goal {
 	goal := trial.Goal{Before: trial.Settings{{Container: "app", Resources: today}}, Limits: []trial.Searched{
 		{Limit: appCPU, Min: 10, Max: 16_000}, {Limit: appMemory, Min: 16 * mib, Max: 64 << 30},
 	}}
-	goal.Tuning = scenarios.Tuning{QoS: s.qos, CPURequest: scenarios.WarmUsage, Headroom: scenarios.DefaultHeadroom()}
+	goal.Tuning = scenarios.Tuning{QoS: s.qos, CPURequest: scenarios.WarmUsage, Headroom: scenarios.Headroom{CPU: 0.2, Memory: 0.2}}
 	return goal
 }
 

@@ -140,9 +140,10 @@ func (b *planLines) sends(file scenarios.File, estimate Estimate) {
 		text += "; briefly up to " + units.Rate(max(trial.BurstFactor, trial.MostAbovePeak)*file.PeakRate())
 	}
 	if most := file.Tuning.Check.MaxSpeedup; estimate.TestsLeaks && most > 1 {
-		text += fmt.Sprintf("; then up to %d times as much, to find leaks", most)
+		text += fmt.Sprintf("; then up to %d times as much, to age it and to find leaks", most)
 	} else if estimate.TestsLeaks && most == 0 {
-		text += fmt.Sprintf("; to find leaks, up to %d times as much if the copy shares nothing", trial.MostSpeedup)
+		text += fmt.Sprintf("; to age it and to find leaks, up to %d times as much if the copy shares nothing",
+			trial.MostSpeedup)
 	}
 	b.line("sends", "%s", text)
 	if file.Traffic.Learned {
@@ -348,9 +349,6 @@ func sent(file scenarios.File) string {
 		names = []string{"the requests of " + printable.Line(command[0])}
 	}
 	text := fmt.Sprintf("%s, at up to %s/s", strings.Join(names, ", "), units.Number(file.PeakRate()))
-	if u := file.Traffic.Users; u != nil {
-		text += fmt.Sprintf(", from %s with cookies and %s per visit", units.Count(int64(u.Count), "user"), units.Count(int64(u.HitsPerVisit), "request"))
-	}
 	return text
 }
 

@@ -103,6 +103,9 @@ func (t *activeTrial) load(ctx context.Context) error {
 	if t.step.Purpose == trial.LiveData && t.step.Rate > t.Goal.Scenario(t.step.Scenario).PeakRate() {
 		plan.Traffic.MaxInFlight = min(plan.Traffic.MaxInFlight, inFlightOfLeakTest*max(len(plan.Addresses), 1))
 	}
+	if t.step.Purpose == trial.Age {
+		plan.Traffic.MaxInFlight = min(plan.Traffic.MaxInFlight, t.step.Ageing.InFlight)
+	}
 	result, err := t.Load(ctx, plan)
 	if err != nil {
 		return err

@@ -106,7 +106,7 @@ func searchFor(t testing.TB, peak float64) Search {
 		Window: 10 * time.Second, Soak: time.Minute, Budget: 20 * time.Minute}
 	plan.Reserve = plan.SoakTime(false)
 	file := scenarios.File{Scenarios: []scenarios.Scenario{plan.Scenario(5*time.Second, plan.MaxRate)},
-		Tuning: scenarios.Tuning{CPU: true, Memory: true, Headroom: scenarios.DefaultHeadroom(), Prices: scenarios.DefaultPrices()},
+		Tuning: scenarios.Tuning{CPU: true, Memory: true, Headroom: scenarios.Headroom{CPU: 0.2, Memory: 0.2}, Prices: scenarios.DefaultPrices()},
 		Workload: scenarios.Workload{Replicas: 2, Containers: []scenarios.Container{{Name: "app", Tune: true,
 			Resources: scenarios.Resources{CPULimit: 500, MemoryLimit: 512 * scenarios.MiB},
 			Bounds:    scenarios.Bounds{CPUMin: 50, CPUMax: 4000, MemoryMin: 16 * scenarios.MiB, MemoryMax: 4 * scenarios.GiB}}}}}

@@ -34,7 +34,11 @@ func (c container) cpuSizes() Sizes {
 		return c.equalCPUSizes("the same as the limit: " + onFargate)
 	case FollowsUsage(c.goal, c.Limit):
 		limit := c.burstLimit(c.Need.Amount * (1 + c.headroom))
-		if GetsFirstCPULimit(c.goal, c.Limit) && !c.staysWithoutCPULimit() {
+		switch {
+		case c.staysWithoutCPULimit():
+		case CPULimitCostsNothing(c.goal, c.Limit):
+			limit = c.generousCPULimit()
+		case getsFirstCPULimit(c.goal, c.Limit):
 			limit = c.testedCPU(cpuRequestAndLimit)
 		}
 		return Sizes{Request: c.cpuRequestFromUsage(limit.Amount), Limit: limit, Tested: limit}
@@ -72,7 +76,7 @@ func (c container) testedCPU(s setting) Value {
 		passed = c.roundedUp(trial.FromTest, c.Need.Amount*(1+c.headroom), "%s%s", c.needText(), c.marginsText())
 	}
 	failures := slices.DeleteFunc(slices.Clone(c.Failures), func(f Failure) bool {
-		return f.AboveRequest && !GetsFirstCPULimit(c.goal, c.Limit)
+		return f.AboveRequest && !getsFirstCPULimit(c.goal, c.Limit)
 	})
 	needs := slices.Concat([]need{passed}, c.stepsAboveFailures(failures), c.productionsCPUNeeds())
 	return c.decide(s, needs, c.testedCPUBounds())
@@ -105,7 +109,7 @@ func (c container) cpuRequestFromUsage(limit int64) Value {
 }
 
 // requestHeadroom returns the safety margin, such as 0.05 for 5%, that is added to the measured CPU usage to get a CPU
-// request. If the scenario file sets no margin for requests, it returns the margin for CPU limits.
+// request. The result of an earlier version may have only the margin for CPU limits.
 func requestHeadroom(g trial.Goal) float64 {
 	return *cmp.Or(g.Tuning.Headroom.CPURequest, &g.Tuning.Headroom.CPU)
 }

@@ -2,7 +2,7 @@
 //
 // Size takes one struct of Evidence, and decides each value in three steps:
 //
-//  1. What the container needs: memory_limit.go, memory_request.go and cpu.go.
+//  1. What the container needs: memory_limit.go, memory_request.go, cpu.go and generous.go.
 //  2. The bounds that the scenario file, the cluster and the owners set: bounds.go.
 //  3. The table of reasons to keep today's value: keep.go.
 //

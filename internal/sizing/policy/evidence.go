@@ -31,15 +31,19 @@ type Evidence struct {
 	// Soak is the usage by which the test is compared with production.
 	Soak SoakUse
 
-	// Level is the memory at which a long soak has settled.
+	// Held is the most memory that the container has held in a trial that passed. Level is the same, but rises only in
+	// steps of half the headroom, because each new limit has to be confirmed again.
+	Held  float64
 	Level Figure
+	// Growth is what the memory, or the LiveData, would add in an hour after the soak.
+	Growth float64
 	// Used is the working set at the stated load.
 	Used Figure
 	// Files is the size of the mapped files that the first Pod on a node is charged for, and the tested Pod was not.
 	Files float64
 	// Shared is the memory that forked workers share today, and will each copy over time.
 	Shared float64
-	// LiveData is what the heap of a JVM held after full garbage collections.
+	// LiveData is what a heap held after full garbage collections.
 	LiveData Figure
 	// Rest is what the container held beside a full heap.
 	Rest Figure
@@ -67,6 +71,8 @@ type Failure struct {
 	// Heavier is the load of that trial divided by the load for which the limit was found. It is 0 if an earlier
 	// failure has already allowed for that load.
 	Heavier float64
+	// SlowStart is true if the trial passed, but its start took nearly all the time that the probes allow.
+	SlowStart bool
 	// AboveRequest is true for a CPU limit above its request. Such a failure says nothing about the request.
 	AboveRequest bool
 }

@@ -25,8 +25,12 @@ func (c container) stepsAboveFailures(failures []Failure) []need {
 	for _, f := range failures {
 		step *= failureStep
 		factor := max(step, f.Heavier)
+		fault := "failed"
+		if f.SlowStart {
+			fault = "left its start too little time"
+		}
 		needs = append(needs, c.roundedUp(trial.FromFailure, factor*float64(f.Value),
-			"%s failed in trial %d, plus %s", c.Resource.Text(f.Value), f.Trial, units.Percent(factor-1)))
+			"%s %s in trial %d, plus %s", c.Resource.Text(f.Value), fault, f.Trial, units.Percent(factor-1)))
 	}
 	return needs
 }

@@ -128,7 +128,7 @@ func (c container) roomBesideFixedHeap(limitSoFar int64) need {
 }
 
 // heapForTestedData returns the lowest memory limit whose heap is large enough for the data that the program held in
-// the load tests. Unless a JVM's live data was measured, all the container's memory counts as such data. It returns the
+// the load tests. Unless the live data was measured, all the container's memory counts as such data. It returns the
 // zero value if the heap's size does not depend on the limit.
 func (c container) heapForTestedData() need {
 	if !c.heapFollowsLimit() {
@@ -141,12 +141,29 @@ func (c container) heapForTestedData() need {
 		heap *= heapPerLiveData
 		why = "live data that is not known yet"
 	case c.LiveData.Amount > 0:
-		heap = heapPerLiveData * c.LiveData.Amount
-		why = fmt.Sprintf("%v times its %s of live data %s",
-			heapPerLiveData, c.text(c.LiveData.Amount), inTrial(c.LiveData))
+		heap = c.heapForLiveData()
+		why = fmt.Sprintf("%v times its %s of live data %s%s", heapPerLiveData, c.text(c.LiveData.Amount),
+			inTrial(c.LiveData), when(c.Growth > 0, ", plus "+c.growthText(c.Growth, "an hour")))
 	}
 	return c.roundedUp(trial.FromHeap, c.limitForHeap(heap),
 		"a heap of %s (%s) for %s", c.text(heap), c.Heap.Source, why)
+}
+
+// heapForLiveData returns the size of a heap that suits the live data of the load tests after an hour of slow growth.
+// It returns 0 if the live data was not measured.
+func (c container) heapForLiveData() float64 {
+	if c.LiveData.Amount == 0 {
+		return 0
+	}
+	return heapPerLiveData * (c.LiveData.Amount + c.Growth)
+}
+
+// smallerHeapText returns words such as "; a heap of 64Mi would save 192Mi", for a request that has to cover the full
+// heap under this limit. It returns "" unless the heap is clearly larger than its data needs.
+func (c container) smallerHeapText(limit int64) string {
+	enough := float64(c.roundUp(cmp.Or(c.heapForLiveData(), heapPerLiveData*c.testedMemory().Amount)))
+	heap := c.Ceiling(limit)
+	return when(heap > ClearlyMore*enough, "; a heap of "+c.text(enough)+" would save "+c.text(heap-enough))
 }
 
 // roomForFullHeap returns the lowest memory limit that has room for a full heap, for the memory outside the heap plus
@@ -162,8 +179,9 @@ func (c container) roomForFullHeap(limitSoFar int64) need {
 	if configured > 0 {
 		margins += ", and " + names
 	}
-	return exactly(trial.FromHeap, limit, "it used %s beside its heap%s%s",
-		c.text(c.besideHeap()), margins, c.fullHeapText(limit))
+	saving := when(memoryIsEqual(c.goal, c.Container), c.smallerHeapText(limit))
+	return exactly(trial.FromHeap, limit, "it used %s beside its heap%s%s%s",
+		c.text(c.besideHeap()), margins, c.fullHeapText(limit), saving)
 }
 
 // fullHeapText returns words such as ", and a full heap of 256Mi (-Xmx256m)". They end a reason, because a percentage

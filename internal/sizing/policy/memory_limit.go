@@ -39,7 +39,8 @@ func (c container) memoryLimitNeeds() []need {
 		c.productionsLimitNeeds(),
 		[]need{c.roomForStall()},
 	)
-	return append(needs, c.testedHeapNeeds(needs)...)
+	needs = append(needs, c.testedHeapNeeds(needs)...)
+	return append([]need{c.generousMemory(needs)}, needs...)
 }
 
 // asksForLowestLimit reports whether the user wants a lower memory limit even if that saves no money.
@@ -68,33 +69,38 @@ func quotaDemandsALimit(g trial.Goal, e Evidence) bool {
 }
 
 // heldInTrials returns a minimum for the memory limit: the memory that the container needed in the load tests, plus
-// headroom, program files and what forked workers will copy. It returns the zero value if a better figure exists: the
-// measured live data of a JVM, or a limit from earlier load tests that is still high enough.
+// headroom or slow growth, program files and what forked workers will copy. It returns the zero value if a better
+// figure exists: the measured live data of a heap, or a limit from earlier load tests that is still high enough.
 func (c container) heldInTrials() need {
-	amount := c.testedMemory().Amount*(1+c.headroom) + c.Files + c.Shared
+	held := c.testedMemory()
+	margin, margins := c.headroom*held.Amount, c.marginsText()
+	growth := c.Growth * trial.SteadyHorizon.Hours()
+	if growth > margin {
+		margin = growth
+		margins = ", plus " + c.growthText(growth, "three hours") + c.filesText() + c.workersText()
+	}
+	amount := held.Amount + margin + c.Files + c.Shared
 	switch {
 	case c.LiveData.Amount > 0:
 		return need{}
-	case c.soakSettledHigher():
-		return c.roundedUp(trial.FromTest, amount, "it used %s in the soak of trial %d%s",
-			c.text(c.Level.Amount), c.Level.Trial, c.marginsText())
-	case c.Earlier > 0:
+	case c.heldMoreLater():
+		return c.roundedUp(trial.FromTest, amount, "it held %s %s%s", c.text(held.Amount), inTrial(held), margins)
+	case c.Earlier > 0 && margin > growth:
 		return need{}
 	}
-	return c.roundedUp(trial.FromTest, amount, "%s%s", c.needText(), c.marginsText())
+	return c.roundedUp(trial.FromTest, amount, "%s%s", c.needText(), margins)
 }
 
-// soakSettledHigher reports whether the memory usage in a long soak has settled clearly above the usage in the short
-// trials.
-func (c container) soakSettledHigher() bool {
+// heldMoreLater reports whether a trial has held clearly more memory than the limit was first sized for.
+func (c container) heldMoreLater() bool {
 	sizedFor := max(c.Need.Amount, float64(c.Earlier)/(1+c.headroom))
 	return Outgrew(c.goal, trial.Memory, sizedFor, c.Level.Amount)
 }
 
 // testedMemory returns how much memory the container needed in the load tests: the amount from the short tests, or the
-// level at which a long soak settled if that level is clearly higher.
+// amount that another trial has held if that amount is clearly higher.
 func (c container) testedMemory() Figure {
-	if c.soakSettledHigher() {
+	if c.heldMoreLater() {
 		return c.Level
 	}
 	return c.Need

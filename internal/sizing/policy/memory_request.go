@@ -74,14 +74,19 @@ func (c container) equalText() string {
 }
 
 // usedInTrials returns the memory request that the trials call for: the working set at the stated load, plus half the
-// headroom and what forked workers will copy. The margin is there because another Pod may settle a little higher.
+// headroom or an hour of slow growth, plus what forked workers will copy. The margin is there because another Pod may
+// settle a little higher.
 func (c container) usedInTrials() need {
 	if c.Used.Amount == 0 {
 		return need{}
 	}
 	margin := max(c.Used.Amount*c.headroom/2, leastMargin)
+	why := c.text(margin)
+	if c.Growth > margin {
+		margin, why = c.Growth, c.growthText(c.Growth, "an hour")
+	}
 	return c.roundedUp(trial.FromUsage, c.Used.Amount+margin+c.Shared,
-		"it used %s %s, plus %s%s", c.text(c.Used.Amount), inTrial(c.Used), c.text(margin), c.workersText())
+		"it used %s %s, plus %s%s", c.text(c.Used.Amount), inTrial(c.Used), why, c.workersText())
 }
 
 // heapWillFill reports whether the container has a heap that garbage will in time fill to its maximum size, and that
@@ -97,14 +102,14 @@ func (c container) testedHeapWhenFull(limit int64) need {
 		return need{}
 	}
 	heap := c.Ceiling(limit)
-	why := "its heap of %s will fill"
-	if lean := heapPerLiveData * c.LiveData.Amount; c.Heap.Lean && lean > 0 && lean < heap {
+	why, saving := "its heap of %s will fill", c.smallerHeapText(limit)
+	if lean := c.heapForLiveData(); c.Heap.Lean && lean > 0 && lean < heap {
 		heap = lean
-		why = "its heap will grow to %s"
+		why, saving = "its heap will grow to %s", ""
 	}
 	margin := c.besideHeap() * c.headroom / 2
-	return c.roundedUp(trial.FromHeap, heap+c.besideHeap()+margin, why+", and %s is beside it, plus %s",
-		c.text(heap), c.text(c.besideHeap()), c.text(margin))
+	return c.roundedUp(trial.FromHeap, heap+c.besideHeap()+margin, why+", and %s is beside it, plus %s%s",
+		c.text(heap), c.text(c.besideHeap()), c.text(margin), saving)
 }
 
 // requestCoversAJobsPeak reports whether the container belongs to a Job and keeps a memory limit that is above its

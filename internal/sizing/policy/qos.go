@@ -65,21 +65,16 @@ func FollowsUsage(g trial.Goal, l trial.Limit) bool {
 	return l.Resource == trial.CPU && cpuMayBurst(g, l.Container) && !NeedsQuota(g, l.Container)
 }
 
-// GetsFirstCPULimit reports whether the trials search a CPU limit above a request that follows the usage. They do so
-// for a container that has neither value today.
-func GetsFirstCPULimit(g trial.Goal, l trial.Limit) bool {
+// getsFirstCPULimit reports whether a container gets a CPU limit above a request that follows the usage. That is so if
+// the container has neither value today.
+func getsFirstCPULimit(g trial.Goal, l trial.Limit) bool {
 	hasValues := g.Before.Request(l) > 0 || g.Before.Limit(l) > 0
 	return FollowsUsage(g, l) && g.Tuning.QoS == scenarios.Keep && !hasValues
 }
 
 // IsWarm reports whether the CPU request follows the usage, and no trial searches the CPU limit.
-func IsWarm(g trial.Goal, l trial.Limit) bool { return FollowsUsage(g, l) && !GetsFirstCPULimit(g, l) }
-
-// CPULimitCostsNothing reports whether a higher first CPU limit would leave the request as it is. A LimitRange may tie
-// the request to the limit.
-func CPULimitCostsNothing(g trial.Goal, l trial.Limit) bool {
-	isTied := slices.ContainsFunc(rangesOf(g, l), func(r trial.Range) bool { return r.MaxRatio > 0 })
-	return GetsFirstCPULimit(g, l) && !isTied
+func IsWarm(g trial.Goal, l trial.Limit) bool {
+	return FollowsUsage(g, l) && (!getsFirstCPULimit(g, l) || CPULimitCostsNothing(g, l))
 }
 
 // CPUNeedsTest reports whether the container can't count on more CPU than it requests, so that only a load test can

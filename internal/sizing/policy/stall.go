@@ -16,8 +16,6 @@ const (
 	// firstRoom is the room with which a new limit is first tried in a stall. It suffices for many services, and then
 	// they need only one stall.
 	firstRoom = float64(48 * scenarios.MiB)
-	// wideMargin is the least room in a first limit for a stall that was not tested.
-	wideMargin = float64(256 * scenarios.MiB)
 	// wholeBacklog is how many times more memory may grow after a stall if the dependencies get the whole backlog.
 	wholeBacklog = 3
 	// moreWaiting is by how many standard deviations more requests may wait in production than in the test.
@@ -190,15 +188,11 @@ func (s Survival) moreByChance() float64 {
 }
 
 // orLastSurvived returns the limit of the last stall that the container has survived, if that limit is close to the
-// needed one, because each other limit takes another stall. A limit that costs nothing may be further above the need.
+// needed one, because each other limit takes another stall.
 func (c container) orLastSurvived(needed need) need {
 	last := c.Stall.Survivals[len(c.Stall.Survivals)-1].Limit
-	highest := Noise * float64(needed.Amount)
-	if !c.asksForLowestLimit() && !memoryIsEqual(c.goal, c.Container) {
-		highest = max(highest, float64(needed.Amount)+firstRoom)
-	}
 	tooLow := last <= c.Stall.FailedAt || Outgrew(c.goal, trial.Memory, float64(last), float64(needed.Amount))
-	if tooLow || last == needed.Amount || float64(last) > highest {
+	if tooLow || last == needed.Amount || float64(last) > Noise*float64(needed.Amount) {
 		return needed
 	}
 	return exactly(trial.FromPileUp, last, "room for the %s that it held in a stall", c.text(c.mostInStall()))

@@ -42,16 +42,16 @@ func TestTheFirstLimitOfANewService(t *testing.T) {
 		stall        *Stall
 		keep, lowest int64
 	}{
-		"it talks to nobody":                 {nil, 120, 120},
-		"before its first stall":             {&Stall{}, 148, 148},
-		"it hardly grew at that limit":       {survived(148, 102), 148, 123},
-		"it lacks a little of its headroom":  {survived(148, 130), 148, 148},
-		"it lacks much of its headroom":      {survived(148, 145), 174, 174},
-		"its peak with generous memory":      {survived(4096, 200), 240, 240},
-		"the dependency was spared some":     {capped, 360, 360},
-		"no stall can be made":               {&Stall{Untested: true}, 356, 356},
-		"no limit survives":                  {&Stall{Hopeless: true, FailedAt: 4096 * mi}, 356, 356},
-		"it failed, and then no stall works": {&Stall{Untested: true, FailedAt: 400 * mi}, 500, 500},
+		"it talks to nobody":                 {nil, 384, 120},
+		"before its first stall":             {&Stall{}, 384, 148},
+		"it hardly grew at that limit":       {survived(148, 102), 384, 123},
+		"it lacks a little of its headroom":  {survived(148, 130), 384, 148},
+		"it lacks much of its headroom":      {survived(148, 145), 384, 174},
+		"its peak with generous memory":      {survived(4096, 200), 384, 240},
+		"the dependency was spared some":     {capped, 384, 360},
+		"no stall can be made":               {&Stall{Untested: true}, 384, 356},
+		"no limit survives":                  {&Stall{Hopeless: true, FailedAt: 4096 * mi}, 384, 356},
+		"it failed, and then no stall works": {&Stall{Untested: true, FailedAt: 400 * mi}, 512, 500},
 	} {
 		keep := Size(having(scenarios.KeepLimit, 0, 0), uses100(c.stall)).Limit
 		lowest := Size(having(scenarios.LowestLimit, 0, 0), uses100(c.stall)).Limit
@@ -68,7 +68,7 @@ func TestEachForkedWorkerMayGrowAfterAStall(t *testing.T) {
 	evidence.Shared = 10 * mi
 	evidence.Stall.Survivals[0].CappedGrowth = 50 * mi
 	evidence.Stall.Survivals[0].Connections = 160
-	if limit := Size(having(scenarios.KeepLimit, 0, 0), evidence).Limit; !roundsUpTo(limit.Amount, 790) {
+	if limit := Size(having(scenarios.LowestLimit, 0, 0), evidence).Limit; !roundsUpTo(limit.Amount, 790) {
 		t.Errorf("%dMi: %s", limit.Amount/mi, limit.Why())
 	}
 }
@@ -79,7 +79,7 @@ func TestALimitHasRoomForRequestsThatArriveAtRandom(t *testing.T) {
 	for _, waiting := range []int{10, 40, 200} {
 		evidence := uses100(survived(4096, 100+addedMi))
 		evidence.Stall.Survivals[0].Waiting = waiting
-		limit := Size(having(scenarios.KeepLimit, 0, 0), evidence).Limit
+		limit := Size(having(scenarios.LowestLimit, 0, 0), evidence).Limit
 		kills := 0
 		for range stalls {
 			arrived := 0
@@ -106,7 +106,7 @@ func TestAQuotaDemandsALimitBesideARequest(t *testing.T) {
 			t.Errorf("without a quota, it gets %dMi: %s", limit.Amount/mi, limit.Why())
 		}
 		g.Ranges = []trial.Range{{Resource: trial.Memory, Max: 2048 * mi, Spare: true, Required: true}}
-		if limit := Size(g, evidence).Limit; limit.Amount != 356*mi {
+		if limit := Size(g, evidence).Limit; limit.Amount != 384*mi {
 			t.Errorf("under a quota, it gets %dMi: %s", limit.Amount/mi, limit.Why())
 		}
 	}
@@ -139,7 +139,7 @@ func TestWhatAStallAddsBesideAFullHeap(t *testing.T) {
 	stall := &Stall{Survivals: []Survival{{Limit: 4096 * mi, Held: 450 * mi, FullHeap: true}}}
 	evidence := Evidence{Searched: memory, LiveData: figure(50), Rest: figure(100), Stall: stall}
 	evidence.Heap = &trial.Heap{Least: 300 * mi, Most: 300 * mi, Fillable: true}
-	if limit := Size(having(scenarios.KeepLimit, 0, 0), evidence).Limit; !roundsUpTo(limit.Amount, 480) {
+	if limit := Size(having(scenarios.LowestLimit, 0, 0), evidence).Limit; !roundsUpTo(limit.Amount, 480) {
 		t.Errorf("%dMi: %s", limit.Amount/mi, limit.Why())
 	}
 }
@@ -166,7 +166,7 @@ func TestWhenAMemoryLimitStays(t *testing.T) {
 		"too low only for a stall":    {has(64, 150), 110, 150},
 		"equal to its request":        {has(2048, 2048), 174, 174},
 		"without a request":           {has(0, 2048), 174, 174},
-		"neither a request nor limit": {has(0, 0), 110, 174},
+		"neither a request nor limit": {has(0, 0), 110, 384},
 		"a heap fills it":             {func(_ *trial.Goal, f *Evidence) { f.FillsLimit = true }, 110, 174},
 		"its usage is not known":      {func(_ *trial.Goal, f *Evidence) { f.Used = Figure{} }, 512, 2048},
 		"a LimitRange's maximum":      {within(trial.Range{Max: 1024 * mi}), 110, 1024},

@@ -60,6 +60,11 @@ func (c container) headroomAndFilesText() string {
 	return ", plus " + units.Percent(c.headroom) + c.filesText()
 }
 
+// growthText returns words such as "12Mi for an hour of slow growth".
+func (c container) growthText(amount float64, period string) string {
+	return c.text(amount) + " for " + period + " of slow growth"
+}
+
 // filesText returns the words for the program files that the container was not charged for, or "" if there are none.
 func (c container) filesText() string {
 	return when(c.Files > 0, ", and "+c.text(c.Files)+" for program files")

@@ -17,6 +17,7 @@ var term = regexp.MustCompile(`([\d.]+)(Mi|%)`)
 
 // fromLeftToRight returns the Mi at which a reader arrives who adds each amount and each percentage in turn.
 func fromLeftToRight(why string) (sum float64) {
+	why, _, _ = strings.Cut(why, "; a heap of") // what a smaller heap would save is no part of the sum
 	for _, found := range term.FindAllStringSubmatch(why, -1) {
 		number, _ := strconv.ParseFloat(found[1], 64)
 		if found[2] == "%" {

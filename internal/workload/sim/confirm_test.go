@@ -198,11 +198,12 @@ func TestAnEarlierResultMustPassTheShortScenario(t *testing.T) {
 	}
 }
 
-func TestASlowStartIsAWarning(t *testing.T) {
+func TestASlowStartIsAWarningIfNoHigherLimitIsAllowed(t *testing.T) {
 	f := file(0, 0)
+	f.Workload.Containers[0].Bounds.CPUMax = 130
 	f.Workload.Startup, f.Workload.Simulated.CPUPerHit, f.Workload.Simulated.StartupCPU = 30*time.Second, 200*time.Microsecond, 3*time.Second
 	_, step := searched(t, trial.NewGoal(f), New(f))
-	if r := step.Result; !strings.Contains(strings.Join(r.Warnings, "\n"), "of the 30 s allowed") || r.Startup.Ample != 4*time.Second {
+	if r := step.Result; !strings.Contains(strings.Join(r.Warnings, "\n"), "of the 30 s allowed") || !r.Verified {
 		t.Errorf("%+v, warnings %q", r.Startup, r.Warnings)
 	}
 }

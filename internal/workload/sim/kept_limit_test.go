@@ -50,9 +50,9 @@ func TestANewServiceRequestsTheCPUThatItUses(t *testing.T) {
 	if c.CPULimit <= c.CPURequest || c.CPULimit != soak.Step.Settings[0].CPULimit {
 		t.Errorf("%+v after a soak at %+v", c, soak.Step.Settings[0])
 	}
-	wanted := []trial.Purpose{trial.Begin, trial.Probe, trial.Stalled, trial.Shape, trial.Burst, trial.Confirm}
-	if got := purposes(trials); !slices.Equal(got, wanted) || trials[4].Observation.Fresh || !soak.Observation.Fresh {
-		t.Errorf("trials: %v; the burst has had new replicas: %v", got, trials[4].Observation.Fresh)
+	wanted := []trial.Purpose{trial.Begin, trial.Stalled, trial.Shape, trial.Confirm}
+	if got := purposes(trials); !slices.Equal(got, wanted) || !soak.Observation.Fresh {
+		t.Errorf("trials: %v; the soak has had new replicas: %v", got, soak.Observation.Fresh)
 	}
 	for name, restore := range map[string]func(*scenarios.Tuning){
 		"qos: burstable":          func(t *scenarios.Tuning) { t.QoS = scenarios.Burstable },

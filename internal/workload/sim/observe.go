@@ -20,6 +20,7 @@ type trialRun struct {
 	draws    Draws
 	fresh    bool
 	leaked   []float64
+	answered []float64
 	start    time.Duration
 	starting time.Duration // until Ready, or until StartTimeout
 	took     time.Duration
@@ -56,14 +57,15 @@ func (t *trialRun) run() trial.Observation {
 	for n := 1; n <= length; n++ {
 		at := time.Duration(n) * time.Second
 		rate := load.RateAt(at-time.Second/2) / float64(s.Replicas)
-		t.draws.minutes = at.Minutes()
+		t.draws.minutes, t.draws.hits = at.Minutes(), t.answered[len(t.answered)-1]
 		now := s.at(t.step.Settings, t.draws, rate, t.besideUsual(at))
 		t.second(at, rate, now)
 		if t.step.Purpose == trial.Stalled && t.stall(&o, at) {
 			length = n
 		}
+		t.answered = append(t.answered, t.draws.hits+rate*now.throughput)
 		for i := range t.leaked {
-			t.leaked[i] = s.Containers[i].leak(t.leaked[i], rate)
+			t.leaked[i] = s.Containers[i].leak(t.leaked[i], rate, t.answered)
 		}
 		if at > t.scenario.Warmup {
 			offered, ok = offered+rate, ok+rate*now.throughput

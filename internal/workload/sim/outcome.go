@@ -20,6 +20,7 @@ type Draws struct {
 	disturbed bool
 	fullHeaps []string // as trial.Step has them
 	minutes   float64  // of load so far
+	hits      float64  // answered by the replica so far
 	drift     float64  // of CPU usage in another hour, as a ratio
 }
 
@@ -85,6 +86,9 @@ func (s *Service) at(settings trial.Settings, d Draws, rate float64, leaked []fl
 		p.wanted = c.Usage * rate / s.Rate * math.Exp(d.usage*s.UsageNoise) * (1 + d.drift)
 		if !d.warm {
 			p.wanted *= 1 + c.Warming
+		}
+		if c.Compiling > 0 {
+			p.wanted *= 1 + c.Compiling*math.Exp2(-d.hits/c.CompiledAfter)
 		}
 		if d.long {
 			p.wanted *= 1 + c.Later
@@ -197,10 +201,12 @@ func (c *Container) asJVM(p *containerRun, limit, noise, leaked float64, d Draws
 	p.peak, p.live = p.anon, live
 }
 
-// leak returns what has leaked after one more second at rate.
-func (c *Container) leak(leaked, rate float64) float64 {
+// leak returns what has leaked after one more second at rate. answered has the hits up to the end of each second.
+func (c *Container) leak(leaked, rate float64, answered []float64) float64 {
 	most, more := float64(c.LeakMost), float64(c.Leak)*rate
-	switch {
+	switch now := len(answered) - 1; {
+	case c.EntryLife > 0:
+		return max(leaked, float64(c.Leak)*(answered[now]-answered[max(now-int(c.EntryLife.Seconds()), 0)]))
 	case most == 0:
 		return leaked + more
 	case c.LeakSlows:

@@ -22,6 +22,7 @@ type Runner struct {
 	random    *rand.Rand
 	elapsed   time.Duration
 	leaked    []float64 // bytes per container since the replicas started
+	answered  []float64 // the hits that a replica had answered after each second of its load
 	levels    []float64 // the noise of each container's memory, which stays while the replicas do
 	running   trial.Settings
 }
@@ -48,6 +49,7 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 	}
 	if fresh || r.levels == nil {
 		clear(r.leaked)
+		r.answered = []float64{0}
 		r.levels = draws.memory
 	}
 	draws.memory = r.levels
@@ -55,7 +57,12 @@ func (r *Runner) RunTrial(ctx context.Context, step trial.Step) (trial.Observati
 	draws.warm, draws.disturbed = !fresh, r.service.Disturbed > 0 && r.random.Float64() < r.service.Disturbed
 	r.running, draws.fullHeaps = step.Settings, step.FullHeaps
 	t := trialRun{service: &r.service, goal: r.Goal, random: r.random, step: step, scenario: step.Load(scenario), draws: draws, fresh: fresh, leaked: r.leaked, start: r.elapsed}
+	t.answered = r.answered
 	o := t.run()
+	r.answered = t.answered
+	if r.service.Isolated {
+		o.Isolated = new(true)
+	}
 	r.elapsed += t.took
 	if ctx.Err() != nil {
 		o.Invalid = append(o.Invalid, trial.Doubt{Kind: trial.StoppedByUser, Text: trial.Interruption(ctx)})

@@ -34,6 +34,8 @@ type Service struct {
 	Disturbed float64
 	// Drift is how far the CPU per hit may differ in another hour, either way, as a ratio.
 	Drift float64
+	// Isolated is true if the service shares no dependency, so that it may get more than the rate of its soak.
+	Isolated bool
 }
 
 type Container struct {
@@ -49,6 +51,8 @@ type Container struct {
 	// Warming is how much more CPU fresh replicas use, as a ratio: a runtime that compiles while it serves. It lasts for the whole
 	// trial.
 	Warming float64
+	// Compiling is how much more CPU the first hit takes, as a ratio. That excess halves with every CompiledAfter hits.
+	Compiling, CompiledAfter float64
 	// Later is how much more CPU it uses in trials of a minute or more, as a ratio: a database that vacuums.
 	Later float64
 	// StartCPU is the CPU time until Ready, in seconds.
@@ -69,6 +73,8 @@ type Container struct {
 	Leak, LeakMost scenarios.Bytes
 	// LeakSlows as it nears LeakMost, as a cache does that is hit more and more often.
 	LeakSlows bool
+	// EntryLife makes the leak a cache whose entries expire. The program reuses their memory, and never returns it.
+	EntryLife time.Duration
 	// BesideHeap makes the container a JVM, with this much memory beside a heap of HeapShare. Anon and the leak are live data in that heap.
 	BesideHeap scenarios.Bytes
 	// Garbage is how much more of its heap the JVM touches in a minute, as G1 does until it is full. 0: the heap grows only as needed.

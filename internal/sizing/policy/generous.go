@@ -1,0 +1,93 @@
+package policy
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/trial"
+)
+
+// This file has the first limits that cost nothing, because they lie above their requests. A test never shows the
+// largest request of a service, so these limits are generous, and no trial looks for a lower one.
+
+const (
+	// wideMargin is the least room in a generous memory limit.
+	wideMargin = float64(256 * scenarios.MiB)
+	// laterGrowth is the factor by which memory may grow after the first trial before a generous limit has to rise,
+	// and be confirmed again.
+	laterGrowth = 1.25
+	// overUsage is how many times its usage in the first trial a generous CPU limit is.
+	overUsage = 2.5
+	oneCore   = 1000
+)
+
+// MemoryLimitCostsNothing reports whether a container gets its first memory limit, and a higher limit would leave its
+// request as it is.
+func MemoryLimitCostsNothing(g trial.Goal, e Evidence) bool {
+	isFirst := e.Resource == trial.Memory && g.Before.Limit(e.Limit) == 0 && !LimitStays(g, e)
+	requestsFullHeap := e.FillsLimit || (e.isShrinkingJVM() && e.LiveData.Amount == 0 && !e.LiveDataUnread)
+	isFree := g.Job == nil && !memoryIsEqual(g, e.Container) && !requestsFullHeap
+	return isFirst && isFree && g.Tuning.MemoryLimit == scenarios.KeepLimit
+}
+
+// CPULimitCostsNothing reports whether a container gets its first CPU limit, and a higher limit would leave its request
+// as it is. A LimitRange may tie the request to the limit.
+func CPULimitCostsNothing(g trial.Goal, l trial.Limit) bool {
+	isTied := slices.ContainsFunc(rangesOf(g, l), func(r trial.Range) bool { return r.MaxRatio > 0 })
+	return getsFirstCPULimit(g, l) && !isTied
+}
+
+// generousMemory returns a round memory limit that is twice what the container has held, and 256Mi more at least. The
+// limit also covers the other needs. It returns the zero value if a higher limit would cost money.
+func (c container) generousMemory(others []need) need {
+	needed := c.limitSoFar(others)
+	if !MemoryLimitCostsNothing(c.goal, c.Evidence) || needed == unlimited {
+		return need{}
+	}
+	held := max(c.Held, c.heldBeforeStall())
+	expected := max(held, laterGrowth*c.Need.Amount)
+	limit := roundMemory(expected + max(expected, wideMargin) + c.Files + c.Shared)
+	why := "it held " + c.text(held) + ", and more room costs nothing"
+	if decides, isNeed := lists.Find(others, func(n need) bool { return n.Amount == needed }); isNeed && needed > limit {
+		limit, why = roundMemory(float64(needed)), decides.Why+"; rounded up"
+	}
+	for _, r := range c.ranges() {
+		if r.MaxRatio > 0 {
+			limit = min(limit, c.goal.Steps.Down(trial.Memory, int64(r.MaxRatio*c.requestWithoutRatio(limit))))
+		}
+	}
+	return exactly(trial.FromGenerous, c.withinQuota(limit), "%s", why)
+}
+
+// roundMemory returns the first of 256Mi, 384Mi, 512Mi, 768Mi, 1Gi and so on that is not below the amount.
+func roundMemory(amount float64) int64 {
+	power := math.Exp2(math.Ceil(math.Log2(amount)))
+	if amount <= 0.75*power {
+		return int64(0.75 * power)
+	}
+	return int64(power)
+}
+
+// generousCPULimit returns a CPU limit of whole cores, with room for a start and for bursts.
+func (c container) generousCPULimit() Value {
+	used := max(c.Need.Amount, float64(c.Production.Usage.Amount))
+	limit := c.withinQuota(oneCore * int64(max(math.Ceil(overUsage*used/oneCore), 1)))
+	needs := []need{
+		exactly(trial.FromGenerous, cmp.Or(c.Earlier, limit), "room for starts and bursts, which costs nothing"),
+		c.roundedUp(trial.FromTest, used*(1+c.headroom), "it used %s%s", c.text(used), c.marginsText()),
+	}
+	return c.decide(cpuRequestAndLimit, append(needs, c.stepsAboveFailures(c.Failures)...), c.searchBounds())
+}
+
+// withinQuota lowers a generous limit until a quota on limits has room for all Pods, and for one more in a rollout.
+func (c container) withinQuota(limit int64) int64 {
+	for _, r := range c.ranges() {
+		if r.Required && r.Max > 0 {
+			limit = min(limit, c.goal.Steps.Down(c.Resource, r.Max/int64(max(c.goal.Pods, 1)+1)))
+		}
+	}
+	return limit
+}
