@@ -196,14 +196,15 @@ stall: ## Values: memory limits survive a stalled database; SERVICES=a,b; VM=1: 
 	  $(if $(VM),-vm) $(STALL)
 
 # Steps that have ended are kept in STATE/SERVICE: remove a folder to run its step again. All tunes run first,
-# LANES (1) at a time. Then HELD_LANES (as LANES) deployed services at a time get visitors for HOLD (20m), and a lock.
-NEW_SERVICES = stock,cranes,wordpress,tracker,django,php-fpm,redmine,mediawiki,redis-commander,uwsgi,miniflux,minion
+# LANES (1) at a time. Then HELD_LANES (6) deployed services at a time get visitors for HOLD (45m), a lock and a heavy
+# action. AllNew in test/oracle/apps/catalog has further services.
+NEW_SERVICES = datasette,gitea,nextjs,tomcat
 NEW = $(or $(SERVICES),$(NEW_SERVICES))
-first-limits: ## Values: a new service's requests fit, and it survives locked tables; SERVICES=a,b; hours
+first-limits: ## Values: a new service's requests fit, and it survives a lock and a heavy action; 100 minutes
 	@$(call install_apps,mariadb postgresql redis $(subst $(comma), ,$(NEW)))
 	$(prove) -timeout 12h -run TestFirstLimits ./test/oracle/pods -args -stall=30s -services='$(NEW)' \
 	  -state='$(abspath $(or $(STATE),.cache/oracle/first-limits))' -lanes=$(or $(LANES),1) \
-	  -held-lanes=$(or $(HELD_LANES),0) -hold='$(or $(HOLD),20m)' $(STALL)
+	  -held-lanes=$(or $(HELD_LANES),6) -hold='$(or $(HOLD),45m)' $(STALL)
 
 # Steps that have ended are kept in .cache/oracle/compare/SERVICE: remove a folder to run its step again.
 compare: ## Values: whose values survive five test cases, or DAYS=3,6: ours, KRR's or the VPA's; 2 hours

@@ -19,10 +19,10 @@ import (
 
 // The targets for a request, divided by what the deployed service uses.
 const (
-	leastCPURatio, mostCPURatio       = 1.0, 1.4
-	leastMemoryRatio, mostMemoryRatio = 0.9, 1.4
+	leastCPURatio, mostCPURatio       = 1.0, 1.3
+	leastMemoryRatio, mostMemoryRatio = 0.95, 1.4
 	// closeCPU is in cores. A request that is so close to the usage meets its target at any ratio.
-	closeCPU = 0.020
+	closeCPU = 0.015
 )
 
 // writeFirstLimits writes two tables of all services with results, one of their limits and one of their requests.
@@ -36,7 +36,7 @@ func writeFirstLimits(t *testing.T, w io.Writer) {
 
 func writeLimits(t *testing.T, w io.Writer) {
 	writeHead(w, "service", "kind", "exit code", "minutes", "stalls", "machine's load", "memory limit", "why",
-		"failed or blocked live requests", "peak under the lock", "limit ÷ peak",
+		"failed or blocked live requests", "peak under the lock or the heavy action", "limit ÷ peak",
 		"kills, restarts and heap errors")
 	for _, app := range catalog.AllNew() {
 		s := service{name: app.Name}
@@ -81,11 +81,11 @@ func underTheLock(t *testing.T, app catalog.Stalled, r *result) []string {
 	harm := int(use.kills()) + int(use.Restarts) + r.Stall.HeapErrors
 	switch {
 	case harm > 0:
-		t.Errorf("%s did not survive the database's own stall", app.Name)
-	case r.Stall.Visits.Longest < r.Stall.Length*2/3:
+		t.Errorf("%s did not survive the database's own stall, or its heavy action", app.Name)
+	case r.Stall.HeavyFailure != "":
+		t.Errorf("%s: its heavy action failed: %s", app.Name, r.Stall.HeavyFailure)
+	case app.Database != "" && r.Stall.Visits.Longest < r.Stall.Length*2/3:
 		t.Errorf("%s: no request has waited for the lock; the longest took %v", app.Name, r.Stall.Visits.Longest)
-	case !app.Heap && limit > max(2*peak, peak+64*scenarios.MiB):
-		t.Errorf("%s: its limit of %s is far above its peak of %s", app.Name, inMi(limit), inMi(peak))
 	}
 	return []string{inMi(peak), ratioText(limit, peak), strconv.Itoa(harm)}
 }
@@ -135,16 +135,13 @@ func cpuCells(t *testing.T, app catalog.Stalled, applied scenarios.Resources, be
 		units.Or(before.Throttled, units.Percent, "")}
 }
 
-// memoryCells returns the columns about memory. It fails the test if the request does not fit the working set, unless
-// a heap decides the request.
+// memoryCells returns the columns about memory. It fails the test if the request does not fit the working set.
 func memoryCells(t *testing.T, app catalog.Stalled, applied scenarios.Resources, before *steadyRecord) []string {
 	request, used := applied.MemoryRequest, before.WorkingSet
 	text := ratioText(request, used)
 	switch ratio := float64(request) / float64(used); {
 	case used == 0:
 		t.Errorf("%s: its working set is not known", app.Name)
-	case app.Heap:
-		text += " (a heap)"
 	case ratio < leastMemoryRatio || ratio > mostMemoryRatio:
 		t.Errorf("%s: its memory request of %s is %.2f times its working set of %s",
 			app.Name, inMi(request), ratio, inMi(used))

@@ -26,9 +26,9 @@ var heldLanes = flag.Int("held-lanes", 0, "how many deployed services of TestFir
 // The steps of TestFirstLimits.
 const tuneAsNew, lockTables = "tune-new", "stall-new"
 
-// TestFirstLimits tunes each service as a new one, beside a live version that shares its database. When all are tuned,
-// it deploys each service with its first values, sends visitors for the time of -hold, and lets the database itself
-// lock its tables. Each step has a database of its own, which ends with the step.
+// TestFirstLimits tunes each service as a new one, beside a live version that shares its database, if it has one. When
+// all are tuned, it deploys each service with its first values, and sends visitors for the time of -hold. The database
+// then locks its tables, and the service gets its heavy action. Each step has a database of its own.
 func TestFirstLimits(t *testing.T) {
 	tier.Proof(t, "make first-limits")
 	if *length <= 0 {
@@ -103,28 +103,24 @@ func allocatableCPU(t *testing.T) scenarios.MilliCPU {
 const liveShare = 5
 
 func (s *stallSite) tuneAsNew(t *testing.T) {
-	live := s.open(t)
-	s.deploy(live, nil, "")
-	endVisits := s.visit(live, s.awaitReady(live), liveShare, nil)
-
 	p := s.open(t)
+	args := []string{"tune", "service.yaml", "--rate", fmt.Sprintf("%v/s", s.app.Rate)}
+	endVisits := func() visits { return visits{} }
+	if s.app.Database != "" {
+		live := s.open(t)
+		s.deploy(live, nil, "")
+		endVisits = s.visit(live, s.awaitReady(live), liveShare, nil)
+		p.cluster.Apply(t, p.namespace, s.databaseService())
+		args = append(args, "--allow", "host="+s.app.Database)
+	}
 	p.loadProgram()
 	p.cluster.Kubectl(t, "-n", p.namespace, "create", "rolebinding", developer,
 		"--clusterrole=edit", "--user="+developer)
-	p.cluster.Apply(t, p.namespace, s.databaseService())
 	dir := p.begin(tuneAsNew)
 	manifest, err := yaml.Marshal(s.withoutValues(p))
 	must(t, err)
 	must(t, os.WriteFile(filepath.Join(dir, "service.yaml"), manifest, 0o644))
-	args := []string{"tune", "service.yaml", "--allow", "host=" + s.app.Database, "--image", p.image,
-		"--rate", fmt.Sprintf("%v/s", s.app.Rate)}
-	paths := s.app.UsualPaths()
-	if len(paths) == 0 { // it has only one route
-		paths = []string{s.app.Path()}
-	}
-	for _, path := range paths {
-		args = append(args, "--path", path)
-	}
+	args = append(args, "--image", p.image, "--path", s.app.Path())
 	if s.app.Restricted { // the load comes from Pods then, which have to pass too
 		p.cluster.Kubectl(t, "label", "namespace", p.namespace, "pod-security.kubernetes.io/enforce=restricted")
 	} else {

@@ -3,6 +3,9 @@ package pods
 import (
 	"cmp"
 	"flag"
+	"fmt"
+	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -43,6 +46,8 @@ type stallRecord struct {
 	Visits visits        `json:"visits"`
 	// HeapErrors counts the lines of the log that report one.
 	HeapErrors int `json:"heap_errors,omitempty"`
+	// HeavyFailure is the output of the heavy action after a hold, if that action has failed.
+	HeavyFailure string `json:"heavy_failure,omitempty"`
 	// Before is nil for a side without a hold.
 	Before *steadyRecord `json:"before,omitempty"`
 }
@@ -80,9 +85,13 @@ func (s *stallSite) stall(t *testing.T, side stallSide, node string) {
 	endVisits := s.visit(p, address, *slower, measure)
 	load := machine.WatchLoad()
 	length := cmp.Or(*stallLength, usualStall) * time.Duration(*slower)
+	var heavyFailure string
 	if side.hold != nil {
 		side.hold.wait(p)
-		side.hold.group.inTurn(p, func() { s.lock(p, length) })
+		side.hold.group.inTurn(p, func() {
+			s.lock(p, length)
+			heavyFailure = s.doHeavyAction(p, address)
+		})
 		p.wait(aroundStall - afterLock)
 	} else {
 		p.wait(aroundStall)
@@ -90,7 +99,7 @@ func (s *stallSite) stall(t *testing.T, side stallSide, node string) {
 		p.wait(aroundStall)
 	}
 	mean, most := load()
-	record := stallRecord{Length: length, Visits: endVisits(), Peaks: endPeaks()}
+	record := stallRecord{Length: length, Visits: endVisits(), Peaks: endPeaks(), HeavyFailure: heavyFailure}
 	for line := range strings.Lines(p.cluster.Kubectl(t, "-n", p.namespace, "logs", "deploy/"+s.name)) {
 		if runtimes.HeapErrorIn(line) != "" {
 			record.HeapErrors++
@@ -106,11 +115,28 @@ func (s *stallSite) stall(t *testing.T, side stallSide, node string) {
 
 // lock makes the database wait, and returns when that time is over.
 func (s *stallSite) lock(p *proof, length time.Duration) {
+	if s.app.Database == "" {
+		return
+	}
 	began := time.Now()
 	p.t.Logf("%s %s: the stall begins", began.Format(time.TimeOnly), s.name)
 	inDatabase := []string{"-n", s.database.namespace, "exec", s.app.Database + "-0", "--"}
 	p.cluster.Kubectl(p.t, slices.Concat(inDatabase, s.app.Stall(length))...)
 	p.wait(time.Until(began.Add(length)))
+}
+
+// doHeavyAction runs the heavy.sh of the service, if it has one. It returns the script's output if the script fails.
+func (s *stallSite) doHeavyAction(p *proof, address string) (failure string) {
+	script := filepath.Join(top, appsFolder, s.name, "heavy.sh")
+	if _, err := os.Stat(script); err != nil {
+		return ""
+	}
+	action := exec.CommandContext(p.ctx, script)
+	action.Env = append(p.cluster.Environment(), "NAMESPACE="+p.namespace, "ADDRESS="+address)
+	if out, err := action.CombinedOutput(); err != nil {
+		return fmt.Sprintf("%v: %s", err, out)
+	}
+	return ""
 }
 
 // awaitReadyOrKilled does not fail for values with which the Pod can't start: that is a result.

@@ -54,7 +54,7 @@ func (s *stallSite) open(t *testing.T) *proof {
 	return p
 }
 
-// startDatabase starts and fills it, unless that is done.
+// startDatabase starts and fills the database, unless that is done, or the application has none.
 func (s *stallSite) startDatabase() {
 	if s.database != nil {
 		return
@@ -62,6 +62,9 @@ func (s *stallSite) startDatabase() {
 	t, p, name := s.t, s.open(s.t), s.app.Database
 	overlay := filepath.Join(top, appsFolder, "kustomize/overlays/stall")
 	s.database, s.objects = p, strings.Split(p.cluster.Kubectl(t, "kustomize", overlay), "\n---\n")
+	if name == "" {
+		return
+	}
 	var server apps.StatefulSet
 	must(t, yaml.Unmarshal([]byte(s.applyBeside(p, name)), &server))
 	pod := &server.Spec.Template.Spec
@@ -126,7 +129,7 @@ func (s *stallSite) applyBeside(p *proof, name string) (workload string) {
 		switch ours := object.Name == name; {
 		case ours && (object.Kind == "Deployment" || object.Kind == "StatefulSet"):
 			workload = text
-		case ours, object.Kind == "ConfigMap", object.Kind == "Secret":
+		case ours && object.Kind != "PersistentVolumeClaim", object.Kind == "ConfigMap", object.Kind == "Secret":
 			beside = append(beside, text)
 		}
 	}
@@ -140,7 +143,9 @@ func (s *stallSite) deploy(p *proof, settings trial.Settings, node string) trial
 	var d apps.Deployment
 	must(p.t, yaml.Unmarshal([]byte(s.applyBeside(p, s.name)), &d))
 	pod := &d.Spec.Template.Spec
-	pod.HostAliases = []core.HostAlias{{IP: s.address, Hostnames: []string{s.app.Database}}} // the VM has no DNS
+	if s.app.Database != "" { // the VM has no DNS
+		pod.HostAliases = []core.HostAlias{{IP: s.address, Hostnames: []string{s.app.Database}}}
+	}
 	if node != "" {
 		pod.NodeSelector = map[string]string{core.LabelHostname: node}
 	}

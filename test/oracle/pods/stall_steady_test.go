@@ -17,6 +17,8 @@ import (
 const (
 	// steadyWarmup is the start of a hold, which is not measured. A short hold leaves out its first half instead.
 	steadyWarmup = 3 * time.Minute
+	// steadyEnd is the end of a hold, over which the CPU usage is averaged.
+	steadyEnd = 5 * time.Minute
 	// afterLock is how long a service may work off its backlog before the next service gets its lock.
 	afterLock = 15 * time.Second
 )
@@ -57,7 +59,7 @@ type steadyHold struct {
 // steadyRecord is what a steadyHold has measured.
 type steadyRecord struct {
 	Length time.Duration `json:"length_ns"`
-	// CPU is the mean after the warm-up, in cores. WorkingSet is that at the end. Both are 0 if they are not known.
+	// CPU is the mean during steadyEnd, in cores. WorkingSet is that at the end. Both are 0 if they are not known.
 	CPU        float64         `json:"cpu_cores"`
 	WorkingSet scenarios.Bytes `json:"working_set"`
 	// Throttled is the share of the CPU periods after the warm-up; nil without a CPU limit.
@@ -111,7 +113,8 @@ func (h *steadyHold) record(samples []observer.Sample) *steadyRecord {
 	if first.Instance != last.Instance { // a restart has reset the counters
 		return r
 	}
-	r.CPU = (*last.CPU - *first.CPU).Seconds() / last.At.Sub(first.At).Seconds()
+	late := samples[slices.IndexFunc(samples, func(s observer.Sample) bool { return last.At.Sub(s.At) <= steadyEnd })]
+	r.CPU = (*last.CPU - *late.CPU).Seconds() / last.At.Sub(late.At).Seconds()
 	r.WorkingSet = *last.WorkingSet
 	r.Throttled = throttledBetween(first, last)
 	return r

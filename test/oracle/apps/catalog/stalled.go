@@ -44,11 +44,19 @@ func AllStalled() []Stalled {
 }
 
 // AllNew returns the services of "make first-limits", which are tuned as if they had never been deployed.
+// A heavy.sh in the folder of a service does something that tune never sends.
 func AllNew() []Stalled {
 	products := func(name string) App {
 		return App{Name: name, Database: "mariadb", Rate: 50, routes: []route{{1, "/products?page={9}"}}}
 	}
+	alone := func(name, kind string, rate float64, path string) Stalled {
+		return Stalled{Kind: kind, App: App{Name: name, Rate: rate, routes: []route{{1, path}}}}
+	}
 	all := []Stalled{
+		alone("datasette", "Python", 10, "/harbour/calls/{10000}"),
+		alone("gitea", "Go", 10, "/explore/repos"),
+		alone("nextjs", "Node.js", 10, "/products/{1000}"),
+		alone("tomcat", "a JVM with sessions", 20, "/examples/jsp/jsp2/el/basic-arithmetic.jsp"),
 		{Kind: "Node.js", App: products("stock"), Table: "product", Heap: true, Restricted: true},
 		{Kind: "a JVM", App: products("cranes"), Table: "product", Heap: true, TLS: true},
 	}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"net/http"
+	"net/http/cookiejar"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -17,6 +18,9 @@ import (
 
 // ErrFull is the error of a hit that the gateway has refused.
 var ErrFull = errors.New("too many hits in flight")
+
+// hitsPerVisit is for how many hits a visitor keeps its cookies, on average.
+const hitsPerVisit = 20
 
 // Gateway has the bounds of the hits.
 type Gateway struct {
@@ -50,6 +54,10 @@ func (g Gateway) Visit(ctx context.Context, app catalog.App, address string, end
 	defer hits.Wait()
 	var inFlight atomic.Int64
 	for next := time.Now(); ctx.Err() == nil; {
+		if rand.IntN(hitsPerVisit) == 0 || client.Jar == nil {
+			client = new(*client)
+			client.Jar, _ = cookiejar.New(nil) // without options, it returns no error
+		}
 		// From the last planned instant, or late timers would lower a high rate.
 		next = next.Add(time.Duration(rand.ExpFloat64() / app.Rate * float64(time.Second)))
 		select {
@@ -62,8 +70,9 @@ func (g Gateway) Visit(ctx context.Context, app catalog.App, address string, end
 			continue
 		}
 		hit, began := Hit{Path: app.Path(), InFlight: inFlight.Add(1)}, time.Now()
+		visitor := client
 		hits.Go(func() {
-			hit.Err = get(client, app, "http://"+address+hit.Path)
+			hit.Err = get(visitor, app, "http://"+address+hit.Path)
 			hit.Took = time.Since(began)
 			inFlight.Add(-1)
 			ended(hit)

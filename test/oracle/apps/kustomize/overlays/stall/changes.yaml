@@ -49,3 +49,14 @@ spec:
         - name: redmine
           env:
             - {name: MAX_THREADS, value: "32"}
+---
+# A new Gitea has no data yet.
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: gitea
+spec:
+  template:
+    spec:
+      volumes:
+        - {name: data, persistentVolumeClaim: null, emptyDir: {}}

@@ -9,10 +9,12 @@ resources:
   - lighttpd.yaml
   - miniflux.yaml
   - minion.yaml
+  - nextjs.yaml
   - php-fpm.yaml
   - redis.yaml
   - redis-commander.yaml
   - stock.yaml
+  - tomcat.yaml
   - tracker.yaml
   - uwsgi.yaml
 patches:

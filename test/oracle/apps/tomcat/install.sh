@@ -1,0 +1,2 @@
+#!/bin/sh
+exec test/oracle/services/tomcat/install.sh
