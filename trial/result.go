@@ -53,6 +53,8 @@ type Result struct {
 	Leak *Unsettled `json:"leak,omitempty"`
 	// LeakTest is absent unless the search has confirmed values, or has ended for steady growth.
 	LeakTest *LeakTest `json:"leak_test,omitempty"`
+	// Aged is absent unless the requests were measured on replicas that a fast load had aged.
+	Aged *Aged `json:"aged,omitempty"`
 	// Startup and Recovery are what the confirming trials showed; nil: not measured. Only the results of earlier
 	// versions have ScaleOut.
 	Startup  *Startup  `json:"startup,omitempty"`

@@ -135,12 +135,16 @@ func (s *search) toTry(l *limit) int64 {
 func (s *search) begin() trial.Step {
 	step := trial.Step{Purpose: trial.Begin, Settings: ampleSettings(s.goal), Scenario: s.goal.Tuning.Probe, Fresh: true}
 	last := s.last()
-	if last != nil && s.onlySetsStandard(last) {
+	hasValidated := last != nil && last.Step.Purpose == trial.Validate && last.Verdict.Judgement == trial.Pass
+	if hasValidated || (last != nil && s.onlySetsStandard(last)) {
 		last = nil
 	}
 	switch earlier := earlierSettings(s.goal); {
 	case last == nil && s.goal.AwaitsStandard():
 		step.Reason = "generous limits, to see what the workload uses and how fast it is: " + s.textOf(step.Settings)
+	case len(s.trials) == 0 && earlier != nil && s.goal.Earlier.Aged != nil: // only a trial shows that it may be aged
+		step.Purpose, step.Settings = trial.Validate, earlier
+		step.Reason = "does the short scenario still pass at the limits found earlier?"
 	case last == nil && earlier != nil:
 		step.Settings, step.Scenario, step.Whole = earlier, s.goal.Tuning.Confirm, true
 		step.Reason = "do the limits found earlier still hold? The soak at exactly these values"

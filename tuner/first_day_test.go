@@ -104,6 +104,16 @@ func TestRequestsAreThoseOfTheAgedService(t *testing.T) {
 	}
 }
 
+func TestASecondRunAgesTheServiceToo(t *testing.T) {
+	s := newServiceOf(t, "")
+	s.app.Compiling, s.app.CompiledAfter = 3, 3000
+	_, first := s.tune(t, 1)
+	s.goal.Earlier, s.goal.Before = &first, first.Settings
+	if trials, second := s.tune(t, 2); !slices.Equal(second.Settings, first.Settings) {
+		t.Errorf("%+v became %+v, by the trials %s", first.Settings, second.Settings, purposesOf(trials))
+	}
+}
+
 func TestAServiceWithASharedDependencyGetsNoFastLoad(t *testing.T) {
 	s := newServiceOf(t, "")
 	s.Isolated = false

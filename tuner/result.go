@@ -23,6 +23,9 @@ func (s *search) derived() trial.Step {
 	step := s.end(outcome, why)
 	r := step.Result
 	r.Verified, r.Cold = true, s.coldUses(r.Settings)
+	if o := s.warmest().Observation; o.WasAged() {
+		r.Aged = o.Aged
+	}
 	for _, t := range r.At(s.trials) {
 		if t.Step.Purpose == trial.Burst && t.Verdict.Judgement == trial.Pass {
 			r.Recovery = trial.RecoveryOf(s.goal, t)

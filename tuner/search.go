@@ -61,6 +61,7 @@ func newSearch(goal trial.Goal, trials []trial.Trial) *search {
 			s.stalls = append(s.stalls, t)
 		case t.Verdict.Judgement == trial.Inconclusive, s.onlySetsStandard(t):
 		case s.firstPass != nil && t.Step.MeasuresStandard():
+		case s.firstPass == nil && t.Step.Purpose == trial.Validate:
 		case s.firstPass == nil:
 			s.readBegin(t)
 		case t.Step.Purpose == trial.Validate && t.Verdict.Judgement == trial.Fail: // an earlier result no longer holds: the search begins anew
