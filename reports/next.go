@@ -192,7 +192,8 @@ func (r Run) exceedsRequest(t trial.Trial) bool {
 	return t.Step.Soak() && passed(t) && slices.ContainsFunc(t.Observation.Containers, func(c trial.ContainerUse) bool {
 		s, _ := t.Step.Settings.Of(c.Container)
 		warm := trial.WarmUseOf(r.Goal, t, c.Container, 0)
-		return warm != nil && policy.ExceedsRequest(r.Goal, s.CPURequest, warm.Mean) ||
+		return warm != nil && !t.StillWarmsUp(c.Container) &&
+			policy.ExceedsRequest(r.Goal, s.CPURequest, warm.Mean) ||
 			s.MemoryRequest > 0 && c.WorkingSet != nil && *c.WorkingSet > s.MemoryRequest
 	})
 }

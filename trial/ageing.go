@@ -14,8 +14,8 @@ import (
 const (
 	// ageingLength sends half an hour's traffic at MostSpeedup, which is the usual lifetime of a session.
 	ageingLength = 90 * time.Second
-	// warmGain is how many times less CPU a warm service may need for a request, at a high rate, than a new one.
-	warmGain = 3
+	// WarmGain is how many times less CPU a warm service may need for a request than a new one.
+	WarmGain = 3
 	// leastInFlight is the lowest cap on the requests in flight of a replica that is being aged.
 	leastInFlight = 4
 	// agedWarmup lets a service finish the work of the fast load, and agedWindow is the judged time after that.
@@ -63,7 +63,7 @@ func (g Goal) WithAgeing(soak Step, passed Trial) Step {
 	}
 	if fits >= 2 {
 		inFlight := max(2*int(passed.Observation.Load.MaxInFlight), leastInFlight*max(g.Replicas, 1))
-		rate := g.soakRate() * float64(int(min(warmGain*fits, most)))
+		rate := g.soakRate() * float64(int(min(WarmGain*fits, most)))
 		soak.Ageing = &Ageing{Rate: rate, Length: ageingLength, InFlight: inFlight}
 	}
 	return soak

@@ -8,6 +8,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/trial/metric"
 )
 
 // WarmUse is the CPU that a container used at the end of a trial, in cores.
@@ -132,6 +133,16 @@ func (c course) withoutWarmUp() course {
 		return c
 	}
 	return course{c.at[half:], c.values[half:]}
+}
+
+// StillWarmsUp reports whether a request took clearly less CPU time late in the trial than early in the trial.
+func (t Trial) StillWarmsUp(container string) bool {
+	at := slices.IndexFunc(t.Observation.Containers, func(c ContainerUse) bool { return c.Container == container })
+	if at < 0 {
+		return false
+	}
+	perHit := courseOf(Growth{Metric: metric.CPUUse, Container: container}, t.Observation, at)
+	return len(perHit.at) >= growthSamples && len(perHit.withoutWarmUp().at) < len(perHit.at)
 }
 
 // means divides the course into equal parts of window or a little more; one part if it is shorter.

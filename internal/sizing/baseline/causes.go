@@ -178,6 +178,10 @@ func (c *Check) findMisfits(g Goal, trials []trial.Trial) {
 		before[len(before)-1].Observation.Live = trials[len(trials)-1].Observation.Live
 	}
 	for _, m := range policy.Misfits(g.Goal, trials) {
+		needsMoreCPU := func(d Difference) bool { return d.Metric == CPUPerHit && d.Container == m.Container && d.Worse }
+		if m.MayBeCold && !slices.ContainsFunc(c.Differences, needsMoreCPU) { // tune measures an aged service
+			continue
+		}
 		f := Finding{Rule: TooSmall, Error: true, Container: m.Container, Resource: m.Resource, OfLimit: m.OfLimit}
 		f.Text = m.Why
 		followsLoad := !m.OfLimit && !math.IsInf(m.Ratio, 0)

@@ -17,6 +17,8 @@ type Misfit struct {
 	OfLimit bool
 	// Ratio is the need divided by today's value. It is infinite for a request that is not set.
 	Ratio float64
+	// MayBeCold is true for a CPU request that may suffice once the service has warmed up, which its soak had not.
+	MayBeCold bool
 }
 
 // Misfits returns the requests and limits of today that are too low for the measured usage, although the trials at
@@ -86,17 +88,18 @@ func (c container) limitMisfit() Misfit {
 // requestMisfit compares today's request with the usage in the soak and of the live Pods. The result has a Why only if
 // that usage is clearly higher.
 func (c container) requestMisfit(trials []trial.Trial) (m Misfit) {
-	used := c.usedInLastSoak(trials)
+	used, isCold := c.usedInLastSoak(trials)
 	who := "it"
 	if live := c.Production.Usage; float64(live.Amount) > used {
 		used = float64(live.Amount)
-		who = live.Source
+		who, isCold = live.Source, false
 	}
 	if used == 0 {
 		return m
 	}
 	request := cmp.Or(c.goal.Before.Request(c.Limit), c.goal.Before.Limit(c.Limit))
 	m.Ratio = used / float64(request)
+	m.MayBeCold = isCold && m.Ratio <= trial.WarmGain
 	switch {
 	case request == 0:
 		m.Why = fmt.Sprintf("%s has no %s request, and %s used %s", c.Container, c.Resource.Name(), who, c.text(used))
@@ -107,14 +110,15 @@ func (c container) requestMisfit(trials []trial.Trial) (m Misfit) {
 	return m
 }
 
-// usedInLastSoak returns what the warm container used in the last whole soak, or 0 if that is not known.
-func (c container) usedInLastSoak(trials []trial.Trial) float64 {
+// usedInLastSoak returns what the container used in the last whole soak, or 0 if that is not known. isCold is true
+// for CPU usage that was still falling.
+func (c container) usedInLastSoak(trials []trial.Trial) (used float64, isCold bool) {
 	for _, t := range slices.Backward(trials) {
 		if t.Step.Soak() && (t.Verdict.Judgement == trial.Pass || t.Observation.Complete) {
-			return UsedIn(c.goal, t, c.Limit)
+			return UsedIn(c.goal, t, c.Limit), c.Resource == trial.CPU && t.StillWarmsUp(c.Container)
 		}
 	}
-	return 0
+	return 0, false
 }
 
 // UsedIn returns the working set, or the mean CPU after the warm-up, of a container in one trial. It returns 0 if that

@@ -3,6 +3,7 @@ package policy
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -42,6 +43,33 @@ func TestMisfits(t *testing.T) {
 		}
 		if (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestACPURequestMayFitAServiceThatIsStillWarmingUp(t *testing.T) {
+	for name, c := range map[string]struct {
+		first, last float64 // times the request
+		mayBeCold   bool
+	}{
+		"it falls":          {4, 1.5, true},
+		"it stays":          {1.5, 1.5, false},
+		"it falls too late": {9, 5, false},
+	} {
+		goal := today()
+		goal.Limits = []trial.Searched{cpu}
+		request := goal.Before[0].CPURequest.Cores()
+		soak := trial.Trial{Step: trial.Step{Purpose: trial.Confirm}, Verdict: trial.Verdict{Judgement: trial.Pass}}
+		soak.Observation.Containers = []trial.ContainerUse{{Container: "app", CPU: new(c.last * request)}}
+		for second := range 120 {
+			cores := request * (c.first + (c.last-c.first)*float64(second)/120)
+			soak.Observation.Seconds = append(soak.Observation.Seconds, trial.Second{
+				At: time.Duration(second) * time.Second, Offered: 50, Throughput: 50,
+				Containers: []trial.ContainerSecond{{CPU: &cores}},
+			})
+		}
+		if got := Misfits(goal, []trial.Trial{soak}); len(got) != 1 || got[0].MayBeCold != c.mayBeCold {
+			t.Errorf("%s: %+v", name, got)
 		}
 	}
 }
