@@ -30,6 +30,8 @@ func (r *reader) finishUsers(t *Traffic) {
 	switch {
 	case t.Users == nil && t.Login == nil && len(t.Command) == 0 && t.Protocol != GRPCP:
 		t.Users = &Users{Count: 200, HitsPerVisit: 20}
+	case t.Users != nil && t.Login == nil && t.Users.HitsPerVisit == 1: // no cookie is ever sent back
+		t.Users = nil
 	case t.Users == nil:
 	case len(t.Command) > 0:
 		r.problem(r.at(&t.Users), "the command sends the requests, so Plimsoll can't add cookies to them; remove this, and keep cookies in the command's own test")

@@ -117,6 +117,7 @@ func TestPathsAtTheTopLeadToTheNewestRun(t *testing.T) {
 	search := stored(t, reportdir.LogName)
 
 	earlier.Copy(t, "c28e9f3/check", ".", reportdir.ReportName)
+	keepEarlierTraffic(t, "scenarios.yaml")
 	typed(t, "check --baseline report.json")
 	typed(t, "report plimsoll-report/run.plimsoll -o helm-values")
 	newest(reportdir.ReportName, reportdir.PageName)

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"sigs.k8s.io/yaml"
+
 	"github.com/plimsoll/plimsoll/reports"
 	"github.com/plimsoll/plimsoll/test/earlier"
 	"github.com/plimsoll/plimsoll/trial"
@@ -27,9 +29,26 @@ func eachRelease(t *testing.T, test func(t *testing.T, release string)) {
 	}
 }
 
+// keepEarlierTraffic takes the changelog's step that lets a scenario file keep its stored baselines.
+func keepEarlierTraffic(t *testing.T, path string) {
+	t.Helper()
+	var file map[string]any
+	text, err := os.ReadFile(path)
+	if err := errors.Join(err, yaml.Unmarshal(text, &file)); err != nil {
+		t.Fatal(err)
+	}
+	traffic := file["traffic"].(map[string]any)
+	traffic["arrivals"], traffic["users"] = "uniform", map[string]int{"count": 1, "hits_per_visit": 1}
+	text, err = yaml.Marshal(file)
+	if err := errors.Join(err, os.WriteFile(path, text, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func TestEarlierInputsAreTaken(t *testing.T) {
 	eachRelease(t, func(t *testing.T, release string) {
 		earlier.Copy(t, release+"/tune", "tune", "scenarios.yaml", "report.json")
+		keepEarlierTraffic(t, "tune/scenarios.yaml")
 		earlier.Copy(t, release+"/capacity", "capacity", "report.json")
 		earlier.Copy(t, release+"/replay", "replay", "hpa.yaml", "rate.csv")
 		earlier.Copy(t, release+"/findings", "findings", "hpa.yaml", "web.yaml")

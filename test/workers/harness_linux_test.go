@@ -97,7 +97,7 @@ func newLoad(t *testing.T, keys ...string) load {
 	t.Helper()
 	file, err := scenarios.Read("test", []byte(`
 workload: {kind: local, name: w, containers: [{name: w, command: [w, plimsoll]}]}
-traffic: {timeout: 1m, queue: {name: plimsoll, `+strings.Join(keys, ", ")+`}}
+traffic: {timeout: 1m, arrivals: uniform, queue: {name: plimsoll, `+strings.Join(keys, ", ")+`}}
 scenarios: [{name: s, kind: soak, rate: 20/s, for: 1s}]
 slos: [errors < 1%]`), scenarios.Environment{})
 	must(t, err)

@@ -21,7 +21,8 @@ const (
 	laterGrowth = 1.25
 	// overUsage is how many times its usage in the first trial a generous CPU limit is.
 	overUsage = 2.5
-	oneCore   = 1000
+	// oneCore is the step of a generous CPU limit, in millicores.
+	oneCore = 1000
 )
 
 // MemoryLimitCostsNothing reports whether a container gets its first memory limit, and a higher limit would leave its

@@ -27,6 +27,7 @@ var thresholdFiles = []struct{ heading, name string }{
 	{"Measurements and history", "thresholds.go"},
 	{"CPU requests and limits", "cpu.go"},
 	{"Throttling", "gaps.go"},
+	{"Generous first limits", "generous.go"},
 	{"Memory requests", "memory_request.go"},
 	{"Memory limits without a test", "memory_limit.go"},
 	{"Memory in production", "memory_production.go"},
