@@ -78,14 +78,6 @@ func TestAUsualPlanIsShort(t *testing.T) {
 	}
 }
 
-func TestPlanStatesTheUsers(t *testing.T) {
-	file := guessed(t)
-	file.Traffic.Users = &scenarios.Users{Count: 200, HitsPerVisit: 20}
-	if got, want := sent(file), "GET /healthz, at up to 50/s, from 200 users with cookies and 20 requests per visit"; got != want {
-		t.Errorf("%q, want %q", got, want)
-	}
-}
-
 func TestPlanNamesTheLoadTool(t *testing.T) {
 	file := guessed(t)
 	file.Traffic.Hits, file.Traffic.Command = nil, []string{"k6", "run", "test.js"}

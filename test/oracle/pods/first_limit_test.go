@@ -112,6 +112,8 @@ func (s *stallSite) tuneAsNew(t *testing.T) {
 		endVisits = s.visit(live, s.awaitReady(live), liveShare, nil)
 		p.cluster.Apply(t, p.namespace, s.databaseService())
 		args = append(args, "--allow", "host="+s.app.Database)
+	} else {
+		args = append(args, "--allow", "unfenced") // the test cluster enforces no NetworkPolicies
 	}
 	p.loadProgram()
 	p.cluster.Kubectl(t, "-n", p.namespace, "create", "rolebinding", developer,

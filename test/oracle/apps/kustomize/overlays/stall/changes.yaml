@@ -56,6 +56,7 @@ kind: Deployment
 metadata:
   name: gitea
 spec:
+  strategy: {type: RollingUpdate}
   template:
     spec:
       volumes:
