@@ -183,6 +183,9 @@ func (t *activeTrial) second(s loadgen.Second) {
 		t.seconds = t.seconds[:n-1]
 	}
 	row := SecondOf(s)
+	if t.step.Purpose == trial.Age { // the service sets the pace, so a hit that was not sent has not failed
+		row.Failed = max(row.Failed-(s.Planned-s.Started), 0)
+	}
 	instances := t.Workload.Instances()
 	for i, series := range t.watch.Series() {
 		c := observer.Latest(series, t.loadBegan.Add(s.At))

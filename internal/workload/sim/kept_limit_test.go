@@ -242,7 +242,7 @@ func TestALittleMoreForAStallNeedsNoSecondSoak(t *testing.T) {
 // Whatever today's values and the budget are, a search ends, and takes no risk that saves nothing.
 func TestRandomSearchesTakeNoNeedlessRisk(t *testing.T) {
 	kept := 0
-	for seed := range uint64(200) {
+	for seed := range uint64(260) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		goal, service := randomSearch(r)
 		goal.Tuning.MemoryLimit, goal.Tuning.PileUp = scenarios.KeepLimit, scenarios.DefaultPileUp()

@@ -37,7 +37,7 @@ func TestANewServiceGetsALimitThatSurvivedAStall(t *testing.T) {
 		trials, step := searched(t, r.Goal, r)
 		e := step.Result.Evidence[1]
 		peak := int64(r.service.Containers[0].Anon + 1024*perRequest)
-		isClose := e.Recommended > peak && e.Recommended < peak*3/2
+		isClose := e.Recommended > peak && e.Recommended <= max(peak*2, int64(384*scenarios.MiB))
 		if !step.Result.Verified || !survivedAt(trials, e.Limit, e.Recommended) || !isClose {
 			t.Errorf("%v for each request: %d for a peak of %d: %s", perRequest, e.Recommended, peak, e.LimitReason)
 		}
@@ -101,23 +101,23 @@ func TestANewServiceWithoutAStallThatPasses(t *testing.T) {
 		}
 	}
 	for name, c := range map[string]struct {
-		change          func(*trial.Observation)
-		stalls          int
-		wide, confirmed bool
-		reason          string
+		change    func(*trial.Observation)
+		stalls    int
+		confirmed bool
+		reason    string
 	}{
 		"it talks to nobody": {
-			func(o *trial.Observation) { o.Dependencies = &trial.Dependencies{} }, 0, false, true, "plus 20%",
+			func(o *trial.Observation) { o.Dependencies = &trial.Dependencies{} }, 0, true, "more room costs nothing",
 		},
 		"its dependency has no name": {
 			func(o *trial.Observation) { o.Dependencies = &trial.Dependencies{Others: []string{"192.0.2.1:5432"}} },
-			0, true, true, "; no stall was tested",
+			0, true, "; no stall was tested",
 		},
 		"the relay is not used": {
-			inStall(func(s *trial.StallRun) { s.Hung = nil }), 1, true, true, "; no stall was tested",
+			inStall(func(s *trial.StallRun) { s.Hung = nil }), 1, true, "; no stall was tested",
 		},
 		"its heap runs out at any limit": {
-			inStall(func(s *trial.StallRun) { s.OutOfHeap = []string{"app"} }), 1, true, false, "its heap ran out",
+			inStall(func(s *trial.StallRun) { s.OutOfHeap = []string{"app"} }), 1, false, "its heap ran out",
 		},
 	} {
 		r := newService(func(c *Container) { c.PerRequest = 0 })
@@ -126,8 +126,7 @@ func TestANewServiceWithoutAStallThatPasses(t *testing.T) {
 			t.Fatal(err)
 		}
 		e := step.Result.Evidence[1]
-		isWide := e.Recommended > int64(300*scenarios.MiB)
-		if e.Recommended == 0 || isWide != c.wide || !strings.Contains(e.LimitReason, c.reason) {
+		if e.Recommended < int64(300*scenarios.MiB) || !strings.Contains(e.LimitReason, c.reason) {
 			t.Errorf("%s: %d: %s", name, e.Recommended, e.LimitReason)
 		}
 		if len(stallsIn(trials)) != c.stalls || step.Result.Verified != c.confirmed {
