@@ -57,7 +57,8 @@ func TestACPURequestMayFitAServiceThatIsStillWarmingUp(t *testing.T) {
 		"it falls too late": {9, 5, false},
 	} {
 		goal := today()
-		goal.Limits = []trial.Searched{cpu}
+		goal.Limits = []trial.Searched{{Limit: trial.Limit{Container: "app", Resource: trial.CPU}}}
+		goal.Before[0].CPURequest = 100
 		request := goal.Before[0].CPURequest.Cores()
 		soak := trial.Trial{Step: trial.Step{Purpose: trial.Confirm}, Verdict: trial.Verdict{Judgement: trial.Pass}}
 		soak.Observation.Containers = []trial.ContainerUse{{Container: "app", CPU: new(c.last * request)}}
