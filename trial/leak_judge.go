@@ -101,7 +101,7 @@ func (g Goal) JudgeLeaks(trials, before []Trial) *LeakTest {
 	return test
 }
 
-// countHits adds the hits of the longest run, and those that have failed or were not sent in any trial of the leak test.
+// countHits adds the hits of the longest run, and those of the whole leak test that have failed or were not sent.
 func (t *LeakTest) countHits(g Goal, runs []podRun) {
 	for _, run := range runs {
 		if hits, took := run.load(); hits >= float64(t.Hits) && hits > 0 {

@@ -190,8 +190,8 @@ func (s *search) readUncollected(t *trial.Trial) {
 	}
 }
 
-// readFullHeap reads a trial that passed with full collections, and with a full heap if that heap is a JVM's. It returns
-// false if the live data could not be read.
+// readFullHeap reads a trial that passed with full collections, and with a full heap if that heap is a JVM's. It
+// returns false if the live data could not be read.
 func (s *search) readFullHeap(l *limit, t *trial.Trial) bool {
 	if !l.collects {
 		return false

@@ -13,8 +13,8 @@ import (
 	"github.com/plimsoll/plimsoll/trial/metric"
 )
 
-// settling lets a soak age the service, and go on until the service has settled, as far as the budget allows. Neither is
-// needed if an earlier soak has shown the plateau.
+// settling lets a soak age the service, and go on until the service has settled, as far as the budget allows.
+// Neither is needed if an earlier soak has shown the plateau.
 func (s *search) settling(step trial.Step) trial.Step {
 	step.Settle, step.Ageing, step.PlateauIn, step.KeptLimits, step.KnownLevels = nil, nil, 0, nil, nil
 	switch {

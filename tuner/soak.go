@@ -126,7 +126,8 @@ func (s *search) afterLastSoak(step trial.Step) trial.Step {
 		step.Purpose, step.Settings = trial.Room, ampleSettings(s.goal)
 		step.Reason = k.last.Verdict.Why + ": is it a limit at all? The soak with generous limits"
 	case s.awaitsLiveData():
-		step.Purpose, step.Reason = trial.Room, "how much live data does its heap keep? A soak with full collections, at "+s.textOf(step.Settings)
+		step.Purpose = trial.Room
+		step.Reason = "how much live data does its heap keep? A soak with full collections, at " + s.textOf(step.Settings)
 	case k.unexplained == 1:
 		step.Reason = k.last.Verdict.Why + ": the same soak once more, to be sure"
 	case k.last != nil && k.last.Verdict.Judgement == trial.Fail:
