@@ -258,7 +258,7 @@ func (r *reader) checkBudget(d *draft) {
 	if !r.sound(&d.shapes, &t.MaxTime, &t.Probe, &t.Confirm) {
 		return
 	}
-	need := d.Workload.Startup
+	need := min(d.Workload.Startup, defaultWorkload().Startup) // a start seldom takes all the time that it may
 	for i := range d.Scenarios {
 		for _, name := range []string{t.Probe, t.Confirm} {
 			if d.Scenarios[i].Name == name {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -120,10 +121,27 @@ func FromTrials(f scenarios.File, trials []trial.Trial, result trial.Result) *Me
 			}
 		}
 	}
+	if result.Aged != nil {
+		m.takeAgedCPU()
+	}
 	if result.Verified && !m.OfEnvelope {
 		m.setPassedLoad(at)
 	}
 	return m
+}
+
+// takeAgedCPU replaces the CPU usage of the last soak with that of the aged service, because a soak that only confirms
+// the values runs on new replicas.
+func (m *Measured) takeAgedCPU() {
+	m.use = lists.Map(m.use, func(c trial.ContainerUse) trial.ContainerUse {
+		if stated, _ := lists.Find(m.stated, func(u statedUse) bool { return u.container == c.Container }); stated.known {
+			c.CPU = new(stated.mean / 1000)
+		}
+		return c
+	})
+	if perHit := m.atStatedLoad(Metric{Type: ResourceMetric, Resource: trial.CPU}).perHit; perHit > 0 {
+		m.CPUPerHit = new(perHit / 1000)
+	}
 }
 
 // setPassedLoad takes the most load that a Pod has passed from the trials at confirmed values. Every scenario has

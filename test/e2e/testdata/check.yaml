@@ -13,6 +13,7 @@ workload:
   startup: 20s
 traffic:
   timeout: 2s
+  arrivals: uniform
   hits: [{name: work, path: /work}]
 scenarios:
   - {name: ramp, kind: ramp, warmup: 2s, stages: [{to: 100/s, for: 2s}, {to: 100/s, for: 6s}]}
