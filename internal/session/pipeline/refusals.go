@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"net"
+	"net/url"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -83,7 +85,18 @@ func (p *planner) reachesRegistry(registry string) bool {
 	}
 	kubectl := p.Cluster.Kubectl
 	config, err := kubectl.ToRESTConfig()
-	return *kubectl.Context+*kubectl.KubeConfig != "" && err == nil && image.IsOnThisMachine(config.Host)
+	return *kubectl.Context+*kubectl.KubeConfig != "" && err == nil && isNearby(config.Host)
+}
+
+// isNearby reports whether an API server is on this machine or on one of its own networks, as those of minikube and of
+// a local virtual machine are.
+func isNearby(server string) bool {
+	address, err := url.Parse(server)
+	networks, _ := net.InterfaceAddrs() // without them, only the loopback address counts
+	return image.IsOnThisMachine(server) || (err == nil && slices.ContainsFunc(networks, func(a net.Addr) bool {
+		network, isIP := a.(*net.IPNet)
+		return isIP && network.Contains(net.ParseIP(address.Hostname()))
+	}))
 }
 
 // refuseUnbuiltCode returns an error if the service's folders hold the source of an image that the job would not test.
