@@ -129,7 +129,8 @@ func (s *stallSite) applyBeside(p *proof, name string) (workload string) {
 		switch ours := object.Name == name; {
 		case ours && (object.Kind == "Deployment" || object.Kind == "StatefulSet"):
 			workload = text
-		case ours && object.Kind != "PersistentVolumeClaim", object.Kind == "ConfigMap", object.Kind == "Secret":
+		case object.Kind == "PersistentVolumeClaim", object.Kind == "HorizontalPodAutoscaler": // a side is one new Pod
+		case ours, object.Kind == "ConfigMap", object.Kind == "Secret":
 			beside = append(beside, text)
 		}
 	}
