@@ -123,6 +123,17 @@ func TestAServiceWithASharedDependencyGetsNoFastLoad(t *testing.T) {
 	}
 }
 
+func TestADependencyThatOnlyAFailedTrialSawEndsTheFastLoad(t *testing.T) {
+	s := newServiceOf(t, "")
+	trials, _ := s.tune(t, 1)
+	soak := &trials[len(trials)-1]
+	soak.Observation.Isolated = new(false)
+	soak.Verdict = trial.Verdict{Judgement: trial.Fail, Why: "it was slow"}
+	if next := Decide(s.goal, trials); !next.Soak() || next.Ageing != nil {
+		t.Errorf("the next step is %s, with the ageing %+v", next.Purpose, next.Ageing)
+	}
+}
+
 func TestEntriesThatExpireAreMeasuredAtTheRealRate(t *testing.T) {
 	s := newServiceOf(t, "")
 	s.app.Leak, s.app.EntryLife = 5*scenarios.KiB, 5*time.Minute // 29Mi at the real rate

@@ -38,19 +38,22 @@ func (s *search) settling(step trial.Step) trial.Step {
 
 // withAgeing returns the soak with a fast load before it, unless such a load has been of no use in this search.
 func (s *search) withAgeing(soak trial.Step) trial.Step {
-	passed := s.firstPass
-	for i, t := range s.trials {
+	var passed trial.Trial
+	var isolated *bool
+	for _, t := range s.trials {
 		if t.Observation.Aged != nil && !t.Observation.WasAged() {
 			return soak
 		}
 		if t.Verdict.Judgement == trial.Pass && t.Step.Rate == 0 {
-			passed = &s.trials[i]
+			passed = t
 		}
+		isolated = cmp.Or(t.Observation.Isolated, isolated)
 	}
-	if passed == nil || s.together {
+	if s.together {
 		return soak
 	}
-	return s.goal.WithAgeing(soak, *passed)
+	passed.Observation.Isolated = isolated // a later trial that failed may have seen a shared dependency
+	return s.goal.WithAgeing(soak, passed)
 }
 
 // addKeptLimits spares a soak the wait for a level that no limit depends on. The request still does, unless the live
