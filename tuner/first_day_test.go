@@ -114,6 +114,16 @@ func TestASecondRunAgesTheServiceToo(t *testing.T) {
 	}
 }
 
+func TestATightCPULimitOfAnEarlierResultBecomesGenerous(t *testing.T) {
+	s := newServiceOf(t, "")
+	_, first := s.tune(t, 1)
+	first.Settings[0].CPULimit = 200
+	s.goal.Earlier = &first
+	if _, second := s.tune(t, 2); second.Settings[0].CPULimit != 1000 {
+		t.Errorf("got %+v", second.Settings[0])
+	}
+}
+
 func TestAServiceWithASharedDependencyGetsNoFastLoad(t *testing.T) {
 	s := newServiceOf(t, "")
 	s.Isolated = false

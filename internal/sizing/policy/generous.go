@@ -1,7 +1,6 @@
 package policy
 
 import (
-	"cmp"
 	"math"
 	"slices"
 
@@ -77,7 +76,7 @@ func (c container) generousCPULimit() Value {
 	used := max(c.Need.Amount, float64(c.Production.Usage.Amount))
 	limit := c.withinQuota(oneCore * int64(max(math.Ceil(overUsage*used/oneCore), 1)))
 	needs := []need{
-		exactly(trial.FromGenerous, cmp.Or(c.Earlier, limit), "room for starts and bursts, which costs nothing"),
+		exactly(trial.FromGenerous, max(c.Earlier, limit), "room for starts and bursts, which costs nothing"),
 		c.roundedUp(trial.FromTest, used*(1+c.headroom), "it used %s%s", c.text(used), c.marginsText()),
 	}
 	return c.decide(cpuRequestAndLimit, append(needs, c.stepsAboveFailures(c.Failures)...), c.searchBounds())
