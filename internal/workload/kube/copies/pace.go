@@ -24,6 +24,9 @@ import (
 // Pod.
 func endAtOnce(manifest objects.Object) {
 	pod := podSpecOf(manifest)
+	if pod == nil {
+		return
+	}
 	pod["terminationGracePeriodSeconds"] = int64(1)
 	for _, c := range objects.ContainersAt(pod) {
 		unstructured.RemoveNestedField(c, "lifecycle", "preStop")
