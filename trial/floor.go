@@ -27,7 +27,7 @@ const (
 	FromEarlier    FloorSource = "earlier"    // the result of an earlier search, which still holds
 	FromToday      FloorSource = "today"      // the present value, which nothing justifies lowering
 	FromLimit      FloorSource = "limit"      // a request that has to equal its limit
-	FromBounds     FloorSource = "bounds"     // the least that tuning.bounds and the cluster allow
+	FromBounds     FloorSource = "bounds"     // what tuning.bounds or the cluster allow
 	FromOwners     FloorSource = "owners"     // the least request that an annotation asks for
 )
 

@@ -26,7 +26,9 @@ type Goal struct {
 	Replicas int   `json:"replicas"`
 	// Pods that the workload has in its cluster, also if a copy of one is tested.
 	Pods int `json:"workload_replicas,omitempty"`
-	// Reserved for each of them beyond Before.
+	// MostPods is the maximum of the workload's autoscaler. It is 0 without an autoscaler.
+	MostPods int `json:"workload_max_replicas,omitempty"`
+	// Reserved for each Pod beyond Before.
 	Reserved Reserved `json:"reserved,omitzero"`
 	// GuaranteedPod: the requests and limits of the Pod as a whole make it Guaranteed, whatever its containers have.
 	GuaranteedPod bool `json:"guaranteed_pod,omitempty"`

@@ -101,7 +101,7 @@ func (s *search) tightensALimit() bool {
 	asksForLowest := s.goal.Tuning.MemoryLimit != scenarios.KeepLimit
 	return (asksForLowest && !stalled) || slices.ContainsFunc(s.limits, func(l limit) bool {
 		limit, today := l.sizes.Limit.Amount, s.goal.Before.Limit(l.Limit)
-		tightens := limit > 0 && (today == 0 || limit < today) && l.sizes.Limit.Floors[0].Source != trial.FromGenerous
+		tightens := limit > 0 && (today == 0 || limit < today) && !l.sizes.Limit.IsGenerous()
 		return tightens && (l.Resource == trial.CPU || !stalled)
 	})
 }

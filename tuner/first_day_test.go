@@ -83,6 +83,30 @@ func TestAGenerousLimitStaysWithinQuotaAndBounds(t *testing.T) {
 	}
 }
 
+func TestAQuotaKeepsRoomForTheMaximumOfTheHPA(t *testing.T) {
+	s := newServiceOf(t, "")
+	s.goal.Pods, s.goal.MostPods = 2, 9
+	s.goal.Ranges = []trial.Range{{Resource: trial.CPU, Max: 4000, Spare: true, Required: true}}
+	trials, result := s.tune(t, 1)
+	why := result.Evidence[0].LimitReason
+	if result.Settings[0].CPULimit != 400 || why != "the quota has room for 10 Pods of this size" {
+		t.Errorf("got %+v, because %s", result.Settings[0], why)
+	}
+	if !strings.Contains(purposesOf(trials), string(trial.Burst)) {
+		t.Errorf("a limit that was cut got no burst: %s", purposesOf(trials))
+	}
+}
+
+func TestTheDataInTheHeapOfNodeJSCountsOnce(t *testing.T) {
+	s := newServiceOf(t, "qos: guaranteed, pile_up: {stall: 0s}")
+	s.app.NodeJS, s.app.Anon, s.app.BesideHeap, s.app.HeapShare = true, 40*mi, 100*mi, 0.5
+	// It holds 160Mi, of which 40Mi are live data. The other 120Mi and their headroom need half of the limit.
+	trials, result := s.tune(t, 1)
+	if limit := result.Settings[0].MemoryLimit; limit < 280*mi || limit > 300*mi {
+		t.Errorf("got %v, by the trials %s: %s", limit, purposesOf(trials), result.Evidence[1].LimitReason)
+	}
+}
+
 func TestTheLowestLimitIsStillSearched(t *testing.T) {
 	trials, result := newServiceOf(t, "memory_limit: lowest, pile_up: {stall: 0s}").tune(t, 1)
 	if result.Settings[0].MemoryLimit > 130*mi || !strings.Contains(purposesOf(trials), "probe") {

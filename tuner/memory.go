@@ -66,7 +66,7 @@ func (s *search) addKeptLimits(soak *trial.Step) {
 		}
 	}
 	for _, l := range s.limits {
-		if l.Resource == trial.Memory && l.sizes.Limit.Floors[0].Source == trial.FromGenerous {
+		if l.Resource == trial.Memory && l.sizes.Limit.IsGenerous() {
 			soak.KeptLimits = append(soak.KeptLimits, l.Container)
 		}
 		if !policy.LimitStays(s.goal, l.facts) || l.sizes.Limit.Floors[0].Source != trial.FromToday {

@@ -46,8 +46,7 @@ func (s *search) derived() trial.Step {
 		isAtValues := t.Step.Purpose != trial.Stalled && s.sameLimits(t.Step.Settings, soak.Step.Settings)
 		if isAtValues && t.Verdict.Judgement == trial.Fail {
 			r.Warnings = append(r.Warnings, fmt.Sprintf(
-				"trial %d failed at these limits, although no limit was near, and passed when it was repeated: %s",
-				t.Number, t.Verdict.Why))
+				"trial %d failed at these limits, and passed when it was repeated: %s", t.Number, t.Verdict.Why))
 		}
 	}
 	r.AddCaveats(*soak)

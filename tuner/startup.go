@@ -38,14 +38,21 @@ func (s *search) readStart(t *trial.Trial) {
 	}
 	for i := range s.limits {
 		l := &s.limits[i]
-		throttled := mostOf(t, l.Container, func(c trial.ContainerUse) float64 { return known(c.StartupThrottled) })
-		if value := t.Step.Settings.Limit(l.Limit); l.Resource == trial.CPU && throttled >= trial.SlowsStart {
+		wasSlowed := slices.ContainsFunc(t.Observation.Containers, func(c trial.ContainerUse) bool {
+			return c.Container == l.Container && mayLackCPU(c)
+		})
+		if value := t.Step.Settings.Limit(l.Limit); l.Resource == trial.CPU && wasSlowed {
 			l.facts.Failures = append(l.facts.Failures, policy.Failure{
 				Value: value, Trial: t.Number, Heavier: took / (aimedAt * allowed), SlowStart: true,
 				AboveRequest: value > t.Step.Settings.Request(l.Limit),
 			})
 		}
 	}
+}
+
+// mayLackCPU reports whether a container was throttled during its start, or whether that is not known.
+func mayLackCPU(c trial.ContainerUse) bool {
+	return c.StartupThrottled == nil || *c.StartupThrottled >= trial.SlowsStart
 }
 
 // startup returns how long the start of the soak took, and a warning if the start was slow. It returns nil if the soak
@@ -58,9 +65,6 @@ func (s *search) startup() (start *trial.Startup, warning string) {
 	start = &trial.Startup{Took: *t.Observation.Startup, Allowed: s.allowedStart()}
 	if first := s.firstPass; first.Observation.Startup != nil && s.goal.AllAtMax(first.Step.Settings) {
 		start.Ample = *first.Observation.Startup
-	}
-	mayLackCPU := func(c trial.ContainerUse) bool {
-		return c.StartupThrottled == nil || *c.StartupThrottled >= trial.SlowsStart
 	}
 	switch {
 	case start.Allowed > 0 && float64(start.Took) > nearAllowed*float64(start.Allowed):

@@ -162,8 +162,12 @@ func WithPod(g trial.Goal, s Snapshot) trial.Goal {
 	return g
 }
 
-// WithDefaults tells a search which values the LimitRanges give to a container that has none.
+// WithDefaults tells a search which values the LimitRanges give to a container that has none, and how many Pods may
+// have to share a quota.
 func WithDefaults(g trial.Goal, s Snapshot) trial.Goal {
+	if scaler, found := s.Scaler(); found {
+		g.MostPods = scaler.Max
+	}
 	defaults := admitted(scenarios.Resources{}, s.LimitRanges)
 	g.DefaultCPULimit = defaults.CPULimit
 	g.DefaultMemoryLimit = defaults.MemoryLimit

@@ -54,12 +54,20 @@ func (c container) generousMemory(others []need) need {
 	if decides, isNeed := lists.Find(others, func(n need) bool { return n.Amount == needed }); isNeed && needed > limit {
 		limit, why = roundMemory(float64(needed)), decides.Why+"; rounded up"
 	}
+	generous := exactly(trial.FromGenerous, limit, "%s", why)
 	for _, r := range c.ranges() {
-		if r.MaxRatio > 0 {
-			limit = min(limit, c.goal.Steps.Down(trial.Memory, int64(r.MaxRatio*c.requestWithoutRatio(limit))))
+		most := c.goal.Steps.Down(trial.Memory, int64(r.MaxRatio*c.requestWithoutRatio(generous.Amount)))
+		if r.MaxRatio > 0 && most < generous.Amount {
+			generous = exactly(trial.FromBounds, most, "a LimitRange allows %v times the request", r.MaxRatio)
 		}
 	}
-	return exactly(trial.FromGenerous, c.withinQuota(limit), "%s", why)
+	return c.withinQuota(generous)
+}
+
+// IsGenerous reports whether v is a generous limit that no bound has cut. A limit that was cut is tested like a tight
+// one.
+func (v Value) IsGenerous() bool {
+	return v.Floors[0].Source == trial.FromGenerous && v.Amount >= v.Floors[0].Amount
 }
 
 // roundMemory returns the first of 256Mi, 384Mi, 512Mi, 768Mi, 1Gi and so on that is not below the amount.
@@ -74,19 +82,21 @@ func roundMemory(amount float64) int64 {
 // generousCPULimit returns a CPU limit of whole cores, with room for a start and for bursts.
 func (c container) generousCPULimit() Value {
 	used := max(c.Need.Amount, float64(c.Production.Usage.Amount))
-	limit := c.withinQuota(oneCore * int64(max(math.Ceil(overUsage*used/oneCore), 1)))
+	limit := max(c.Earlier, oneCore*int64(max(math.Ceil(overUsage*used/oneCore), 1)))
 	needs := []need{
-		exactly(trial.FromGenerous, max(c.Earlier, limit), "room for starts and bursts, which costs nothing"),
+		c.withinQuota(exactly(trial.FromGenerous, limit, "room for starts and bursts, which costs nothing")),
 		c.roundedUp(trial.FromTest, used*(1+c.headroom), "it used %s%s", c.text(used), c.marginsText()),
 	}
 	return c.decide(cpuRequestAndLimit, append(needs, c.stepsAboveFailures(c.Failures)...), c.searchBounds())
 }
 
-// withinQuota lowers a generous limit until a quota on limits has room for all Pods, and for one more in a rollout.
-func (c container) withinQuota(limit int64) int64 {
+// withinQuota lowers a generous limit until a quota on limits has room for all the Pods that an autoscaler may run, and
+// for one more in a rollout.
+func (c container) withinQuota(limit need) need {
+	pods := max(c.goal.Pods, c.goal.MostPods, 1) + 1
 	for _, r := range c.ranges() {
-		if r.Required && r.Max > 0 {
-			limit = min(limit, c.goal.Steps.Down(c.Resource, r.Max/int64(max(c.goal.Pods, 1)+1)))
+		if most := c.goal.Steps.Down(c.Resource, r.Max/int64(pods)); r.Required && r.Max > 0 && most < limit.Amount {
+			limit = exactly(trial.FromBounds, most, "the quota has room for %d Pods of this size", pods)
 		}
 	}
 	return limit

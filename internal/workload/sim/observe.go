@@ -35,12 +35,14 @@ func (t *trialRun) run() trial.Observation {
 	o := trial.Observation{Start: time.Unix(0, 0).UTC().Add(t.start), Planned: t.scenario.Duration(), Warmup: t.scenario.Warmup,
 		Window: t.scenario.Duration() - t.scenario.Warmup, Complete: true, Fresh: t.fresh}
 	for _, c := range s.Containers {
-		if c.BesideHeap > 0 && slices.Contains(t.step.FullHeaps, c.Name) {
+		if c.BesideHeap > 0 && !c.NodeJS && slices.Contains(t.step.FullHeaps, c.Name) {
 			o.JVMs = append(o.JVMs, c.Name)
 		}
 		if c.BesideHeap > 0 && !c.Unread {
-			o.Programs = append(o.Programs, trial.Program{Container: c.Name,
-				Heap: &trial.Heap{Container: c.Name, Source: "a simulated JVM", Share: c.HeapShare, SmallShare: c.SmallHeapShare, Fillable: true, Lean: c.Garbage == 0}})
+			o.Programs = append(o.Programs, trial.Program{Container: c.Name, Heap: &trial.Heap{
+				Container: c.Name, Source: "a simulated JVM", Share: c.HeapShare, SmallShare: c.SmallHeapShare,
+				Fillable: !c.NodeJS, NodeJS: c.NodeJS, Lean: c.Garbage == 0,
+			}})
 		}
 	}
 	t.starting = t.startup(&o)
