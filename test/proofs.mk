@@ -198,7 +198,7 @@ stall: ## Values: memory limits survive a stalled database; SERVICES=a,b; VM=1: 
 # Steps that have ended are kept in STATE/SERVICE: remove a folder to run its step again. All tunes run first,
 # LANES (1) at a time. Then HELD_LANES (6) deployed services at a time get visitors for HOLD (45m), a lock and a heavy
 # action. AllNew in test/oracle/apps/catalog has further services.
-NEW_SERVICES = datasette,gitea,nextjs,tomcat
+NEW_SERVICES = datasette,gitea,nextjs,tomcat,mlflow,pgweb
 NEW = $(or $(SERVICES),$(NEW_SERVICES))
 first-limits: ## Values: a new service's requests fit, and it survives a lock and a heavy action; 100 minutes
 	@$(call install_apps,mariadb postgresql redis $(subst $(comma), ,$(NEW)))

@@ -9,7 +9,9 @@ resources:
   - lighttpd.yaml
   - miniflux.yaml
   - minion.yaml
+  - mlflow.yaml
   - nextjs.yaml
+  - pgweb.yaml
   - php-fpm.yaml
   - redis.yaml
   - redis-commander.yaml
