@@ -4,7 +4,7 @@
 # A tag may not hold the + that a version of a changed module has.
 IMAGE ?= ghcr.io/plimsoll/plimsoll:$(subst +,-,$(VERSION))
 
-.PHONY: publishing screenshots recipes tutorial site image image-push release-tools release-dry-run release
+.PHONY: publishing screenshots recipes site image image-push release-tools release-dry-run release
 
 # These targets run tests that call tier.Proof.
 screenshots recipes release-dry-run: export PLIMSOLL_TIER = proof
@@ -21,13 +21,10 @@ screenshots: build ## Publishing: photograph a failed trial of the demo; needs C
 	cp "$$report/trial.png" docs/images
 
 # It needs PLIMSOLL_CLUSTER. The readers' folders are kept in .cache/recipes.
-recipes: build ## Publishing: follow the recipes and the cluster tutorial, or ONLY=launch, and record their outputs
+recipes: build ## Publishing: follow the recipes of the manual, or ONLY=launch, and record their outputs
 	@test/need.sh prometheus prometheus && test/need.sh script bsdutils
 	PLIMSOLL_BIN='$(CURDIR)/bin/plimsoll' $(GO) test -count=1 -v -timeout 4h -run 'TestRecipes/$(ONLY)' ./test/docs \
 	  -args -recipes='$(CURDIR)/.cache/recipes'
-
-tutorial: ## Publishing: follow the cluster tutorial, and record its outputs; needs PLIMSOLL_CLUSTER
-	@$(MAKE) recipes ONLY=tutorial-cluster
 
 site: ## Publishing: build the manual as a site in dist/site; needs MkDocs
 	@test/need.sh mkdocs mkdocs-material

@@ -30,7 +30,7 @@ func (w Workload) IsJob() bool { return jobShape.MatchString(w.Object) }
 
 func jobField(d *draft) field {
 	return field{key: "job", value: optional(&d.Job, jobValue),
-		doc: "Tests a [Job, a CronJob or a batch command](jobs.md). Write `job: {}` in place of `traffic`, `scenarios` and `slos`."}
+		doc: "Tests a [Job, a CronJob or a batch command](workers.md#jobs-and-cronjobs). Write `job: {}` in place of `traffic`, `scenarios` and `slos`."}
 }
 
 func jobValue(j *Job) value {

@@ -97,7 +97,7 @@ func IdleRun(trials []Trial) string {
 	for _, t := range trials[at+1:] {
 		if was, is := work(first.Observation), work(t.Observation); t.Verdict.Judgement == Pass && is < was/3 && was-is > noise {
 			return fmt.Sprintf("trial %d used less than a third of the %s of %s that trial %d used, so it probably found the work done. "+
-				"Give every run the same data (docs/jobs.md)", t.Number, units.Time(was), what, first.Number)
+				"Give every run the same data (docs/workers.md)", t.Number, units.Time(was), what, first.Number)
 		}
 	}
 	return ""

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// A small fleet that is always the same guards the figures of docs/internals/tuner.md.
+// A small fleet that is always the same guards the figures of docs/evidence.md.
 func TestSearchesAreShortAndTheirValuesPass(t *testing.T) {
 	endings, err := searchAll(fleets()[0].specimens(60, 1, 0.1))
 	if err != nil {

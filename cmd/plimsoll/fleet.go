@@ -20,8 +20,8 @@ import (
 
 const fleetHelp = `
 
-With a folder of scenario files, or with -l, it tests several workloads, all within --max-time (docs/fleet.md).
-With -l and --entry it tests them as one application, and loads only the workload of --entry (docs/application.md).`
+With a folder of scenario files, or with -l, it tests several workloads, all within --max-time (docs/weekly.md).
+With -l and --entry it tests them as one application, and loads only the workload of --entry (docs/kubernetes.md).`
 
 // takeFleets lets c take a folder or a selector, for which it calls run instead of its own RunE.
 func (a *app) takeFleets(c *cobra.Command, o *sessionOptions, each *session.Config, run func(context.Context, fleet.Config, event.Listener) (*fleet.Result, error)) {

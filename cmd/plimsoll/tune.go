@@ -27,7 +27,7 @@ scenario runs on new Pods, at exactly the limits that are printed.
 
 With deploy/NAME (also sts, ds, rollout) it tests a copy that gets no live traffic, and deletes it at the end.
 The copy uses the workload's real database (docs/safety.md). It runs cat in the live Pods, unless --exec=false.
-With job/NAME or cronjob/NAME each trial is one run of a copy, which does the work again (docs/jobs.md).
+With job/NAME or cronjob/NAME each trial is one run of a copy, which does the work again (docs/workers.md).
 If it can't test a workload, it prints untested values from past usage, and exits with code 3.
 
 With -n, -l or -A and no workload, it learns the traffic of each workload there, shows one plan, and asks once.`,

@@ -121,13 +121,13 @@ func TestManualLinksTheExamples(t *testing.T) {
 	if err != nil || len(files) < 7 {
 		t.Fatal(files, err)
 	}
-	page, err := os.ReadFile("../../docs/runtimes.md")
+	page, err := os.ReadFile("../../docs/values.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range files {
 		if link := "(../examples/runtimes/" + filepath.Dir(name) + ")"; !strings.Contains(string(page), link) {
-			t.Errorf("docs/runtimes.md has no link %s", link)
+			t.Errorf("docs/values.md has no link %s", link)
 		}
 	}
 }

@@ -33,7 +33,6 @@ var recipes = map[string]recipe{
 	"ci":               {section{"ci.md", "In a cluster"}, followPipeline},
 	"log-in":           {section{"load.md", "A log-in"}, followLogIn},
 	"weekly":           {section{"weekly.md", "A pull request every week"}, followWeekly},
-	"tutorial-cluster": {section{"git.md", "From a test to a merged change"}, followTutorial},
 }
 
 // reasons is no recipe of its own, because it goes on from the result of the new service.
@@ -210,22 +209,4 @@ func followWeekly(t *testing.T, r *reader, page section) {
 	if pulls := team.forge.Pulls(); code != 0 || len(pulls) != 1 {
 		t.Errorf("the pipeline ended with exit code %d and %d pull requests, want 0 and 1", code, len(pulls))
 	}
-}
-
-// untilAVerdict is how long the tutorial tells its reader to wait after the rollout.
-const untilAVerdict = 11 * time.Minute
-
-func followTutorial(t *testing.T, r *reader, page section) {
-	team := newTeam(t)
-	r.record(t, page, func(line string) string {
-		if strings.HasPrefix(line, "plimsoll verify") {
-			time.Sleep(untilAVerdict)
-			return r.mustType(t, line, team.env, 3) // no harm, but less than a day has passed
-		}
-		output := r.mustType(t, line, team.env, 0)
-		if strings.Contains(line, "--pull-request") {
-			team.merge()
-		}
-		return output
-	})
 }

@@ -2,18 +2,12 @@ package docs
 
 import (
 	"fmt"
-	"io"
-	"log"
-	"net"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/google/go-containerregistry/pkg/registry"
 
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/forge"
@@ -45,7 +39,7 @@ spec:
 // The usage of some minutes stands for the history.
 const recordedFor, historyLength = 5 * time.Minute, 14 * past.Day
 
-// team has what the cluster tutorial asks for: visited workloads, their history, their manifests, and a registry.
+// team has what the weekly pipeline asks for: visited workloads, their history, and their manifests.
 type team struct {
 	t       *testing.T
 	cluster *kube.Cluster
@@ -54,7 +48,7 @@ type team struct {
 	checkout string
 	// scraping is the address of the Prometheus that reads the cluster, and history that of the one with 14 days.
 	scraping, history string
-	// env has the variables that the tutorial names.
+	// env has the variables that the recipe names.
 	env []string
 }
 
@@ -66,8 +60,7 @@ func newTeam(t *testing.T) *team {
 	m.history = m.recordHistory()
 	kubeconfig := m.cluster.Aged(t, historyLength)
 	m.run("kubectl config rename-context aged staging --kubeconfig " + kubeconfig)
-	m.env = append(m.env, "KUBECONFIG="+kubeconfig, "PROMETHEUS="+m.history,
-		"REGISTRY="+serveRegistry(t, m.cluster), "NAMESPACE=apps", "WORKLOAD=deploy/wordpress", "PEAK=3/s")
+	m.env = append(m.env, "KUBECONFIG="+kubeconfig, "PROMETHEUS="+m.history, "NAMESPACE=apps")
 	return m
 }
 
@@ -103,18 +96,6 @@ func (m *team) publishManifests() {
 
 func (m *team) deploy() { m.run(`OVERLAY=$CHECKOUT/overlays/prod test/oracle/apps/up.sh ` + teamApps) }
 
-// merge also deploys the pull request. Only the Prometheus that scrapes sees what follows.
-func (m *team) merge() {
-	pulls := m.forge.Pulls()
-	if len(pulls) != 1 {
-		m.t.Fatalf("want one pull request: %+v", pulls)
-	}
-	m.t.Log(pulls[0].Body)
-	m.run(`cd "$CHECKOUT"; git pull -q --ff-only origin ` + pulls[0].Branch + `; git push -q origin main`)
-	m.deploy()
-	m.env = append(m.env, "PROMETHEUS="+m.scraping)
-}
-
 func (m *team) sendVisitors() {
 	visitors := m.command("exec test/oracle/apps/visit.sh -for 1h " + teamApps)
 	must(m.t, visitors.Start())
@@ -134,20 +115,6 @@ func (m *team) recordHistory() string {
 	series := fmt.Sprintf(`{namespace="apps",container!="",__name__=~%q}`, strings.Join(metrics, "|"))
 	past.Repeat(t, m.scraping, history, series, began, historyLength)
 	return history
-}
-
-// serveRegistry starts a registry, and returns the address that it has both on the node and on this machine.
-func serveRegistry(t *testing.T, cluster *kube.Cluster) string {
-	onNode := cluster.ListenOnNode(t)
-	here, err := net.Listen("tcp", onNode.Addr().String())
-	must(t, err)
-	images := registry.New(registry.Logger(log.New(io.Discard, "", 0)))
-	server := &http.Server{Handler: images, ReadHeaderTimeout: time.Minute}
-	t.Cleanup(func() { _ = server.Close() })
-	for _, listener := range []net.Listener{onNode, here} {
-		go func() { _ = server.Serve(listener) }() // until it is closed
-	}
-	return fmt.Sprintf("localhost:%d", here.Addr().(*net.TCPAddr).Port)
 }
 
 func must(t *testing.T, err error) {

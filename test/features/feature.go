@@ -33,7 +33,7 @@ type Cell struct {
 
 // Feature is a row of the table. Fields that are empty have the value of a plain check.
 type Feature struct {
-	// Name is that of the subtest, and Text that of the row.
+	// Name is that of the subtest, and Text says what the feature is.
 	Name, Text string
 	// Command and Flags are those of plimsoll.
 	Command string

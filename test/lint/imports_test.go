@@ -246,8 +246,7 @@ func TestImports(t *testing.T) {
 		}
 		allowed, known := nearestRow(mayImport, f.dir)
 		if !known {
-			t.Errorf("%s: %q is a new folder; add it to docs/internals/architecture.md, "+
-				"and to mayImport in test/lint/imports_test.go", f.path, f.dir)
+			t.Errorf("%s: %q is a new folder; add it to mayImport in test/lint/imports_test.go", f.path, f.dir)
 			continue
 		}
 		ours, others := f.imports()

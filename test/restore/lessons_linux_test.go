@@ -14,8 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// lesson is a way in which tools that change live objects have failed to restore them, seen in their issues; see
-// docs/internals/reliability.md.
+// lesson is a way in which tools that change live objects have failed to restore them, seen in their issues.
 type lesson struct {
 	name string
 	// cases show that it does not happen here; calls are the mutating calls of a search without a fault, by workload.

@@ -148,7 +148,7 @@ func (e *Evidence) limitWarning(l trial.Limit, limit int64, stays bool) string {
 		return fmt.Sprintf("the memory limit of %s is lowered, although %s", l.Container, e.blind)
 	case lowered && e.HasPast && e.heapShrinks(l.Container) && !e.heapIsRecorded:
 		return fmt.Sprintf("the heap of %s shrinks, because its live data is small now. If it holds far more at "+
-			"other times, tune at such a time, or give Prometheus its metrics (docs/runtimes.md)", l.Container)
+			"other times, tune at such a time, or give Prometheus its metrics (docs/values.md)", l.Container)
 	case lowered && e.Most(l, trial.LiveSampled).Amount > 0 && !e.isLongEnough(e.Most(l, trial.LivePeak)):
 		return fmt.Sprintf("only samples show the past memory of %s, so its limit has a wider margin: %v. "+
 			"Watch for OOM kills after you apply it", l.Container, e.WhyNoKernelPeak())
@@ -178,7 +178,7 @@ func (e *Evidence) unknownPastWarning(l trial.Limit) string {
 func (e *Evidence) unknownHeapWarning(l trial.Limit) string {
 	why := cmp.Or(e.noCounters, e.noKernel, errors.New("no live JVM has shown its heap for a day"))
 	return fmt.Sprintf("the heap of %s keeps its size, because its live data in production is not known: %v. "+
-		"To shrink it, %s (docs/runtimes.md); --ignore-production gives the value of the test alone", l.Container, why,
+		"To shrink it, %s (docs/values.md); --ignore-production gives the value of the test alone", l.Container, why,
 		"let plimsoll read the JVM's counters in a Pod that is a day old, or its metrics in Prometheus")
 }
 

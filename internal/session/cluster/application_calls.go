@@ -46,7 +46,7 @@ func (s strayCall) withRemedy() error {
 	return fault.WithRemedy(s, fault.Remedy{Flag: "--selector", Text: "\n" +
 		"  It bypasses its hosts file: it may have an IP address, a resolver of its own or a registry.\n" +
 		"  Give it the short name of the Service, with workload.copy_patch in " + s.from.Object + ".plimsoll.yaml.\n" +
-		"  Or leave the called workload out of -l, so that it stays shared (docs/application.md)"})
+		"  Or leave the called workload out of -l, so that it stays shared (docs/kubernetes.md)"})
 }
 
 // look returns a strayCall if there is one. blind names a member whose sidecars can't see connections.

@@ -113,7 +113,8 @@ func (t *takeover) wrapSetupError(err error) error {
 		err = fault.WithRemedy(err, fault.Remedy{Flag: "--image", Text: "\n" + image.Advice(t.image)})
 	} else if errors.Is(err, agent.ErrNotStarted) {
 		err = fault.WithRemedy(err, fault.Remedy{Flag: "--pod-template",
-			Text: "\n  --pod-template FILE gives plimsoll's Pods what the cluster asks for, such as labels, limits or tolerations (docs/kubernetes.md)"})
+			Text: "\n  --pod-template FILE gives plimsoll's Pods what the cluster asks for, " +
+				"such as labels, limits or tolerations (docs/commands.md)"})
 	}
 	return fmt.Errorf("nothing was changed: %w", err)
 }

@@ -185,7 +185,7 @@ func unlisted(w ranking.Workload) trial.Proposal {
 	p.Values = trial.UnchangedValues(today, "")
 	switch {
 	case ranking.Ends(w.Kind):
-		p.Missing = `samples miss the peaks of a Job's runs; "plimsoll tune" measures them (docs/jobs.md)`
+		p.Missing = `samples miss the peaks of a Job's runs; "plimsoll tune" measures them (docs/workers.md)`
 	case w.Kind == "Node":
 		p.Missing, p.Left = "it is a static Pod, which a file on its node defines", trial.LeftToManager
 	case slices.Contains([]string{"Deployment", "StatefulSet", "DaemonSet", "Rollout", "ReplicaSet", "Pod"}, w.Kind):

@@ -81,7 +81,7 @@ func above(all []float64, bound float64) int {
 	return len(slices.DeleteFunc(slices.Clone(all), func(x float64) bool { return x <= bound }))
 }
 
-// TestFleet prints the figures of docs/internals/envelope.md with -services 1000 -v. A service without an answer counts as not held.
+// TestFleet prints the figures of docs/evidence.md with -services 1000 -v. A service without an answer counts as not held.
 func TestFleet(t *testing.T) {
 	byKind := make([]outcomes, len(kinds)+1)
 	for i := range *fleetSize {

@@ -60,7 +60,7 @@ func ShorterRun(g trial.Goal, generous trial.Trial) string {
 		return ""
 	}
 	return LighterRun(g, generous) + ", so the copy did not do the same work. " +
-		"Give it data in workload.copy_patch (docs/jobs.md), or pass --ignore-production"
+		"Give it data in workload.copy_patch (docs/workers.md), or pass --ignore-production"
 }
 
 // realRunIsLonger reports whether the Job's last run in production took more than factor times as long as the test run

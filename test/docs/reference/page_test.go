@@ -11,9 +11,9 @@ import (
 // root is the top of the repository, seen from the folder of this test.
 const root = "../../.."
 
-const pageHead = `# Thresholds, limits, formats and roles
+const pageHead = `# Size limits, formats and roles
 
-<!-- Written by test/docs/reference. Change the constants, their comments or the roles, and run: make golden -->
+<!-- Written by test/docs/reference. Change the constants or the roles, and run: make golden -->
 `
 
 //go:embed old_keys.md
@@ -22,7 +22,6 @@ var oldKeys string
 // TestReference fails if docs/reference.md differs from what the source says.
 func TestReference(t *testing.T) {
 	s := &source{t: t, packages: map[string]map[string]definition{}}
-	page := pageHead + thresholdsSection(s) + limitsSection(s) + formatsSection(s) + "\n" + oldKeys +
-		rolesSection(t)
+	page := pageHead + limitsSection(s) + formatsSection(s) + "\n" + oldKeys + rolesSection(t)
 	golden.Check(t, filepath.Join(root, "docs", "reference.md"), page)
 }

@@ -1,7 +1,6 @@
 package reference
 
 import (
-	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -17,12 +16,13 @@ const rolesHead = `
 ## Roles
 
 With the built-in role ` + "`edit`" + ` in a namespace, you need none of these ClusterRoles to test a copy there.
-[deploy/rbac.yaml](../deploy/rbac.yaml) says how to grant them, and which rules you may leave out.
+[deploy/rbac.yaml](../deploy/rbac.yaml) has their rules, and says how to grant them and which rules you may leave out.
 The roles of [the operator](operator.md) come last, and are in [deploy/operator.yaml](../deploy/operator.yaml).
 [deploy/copy-only.yaml](../deploy/copy-only.yaml) has a narrower Role, for the copy of one workload.
+
 `
 
-// rolesSection returns the purpose and the rules of each ClusterRole that Plimsoll ships.
+// rolesSection returns the purpose of each ClusterRole that Plimsoll ships.
 func rolesSection(t *testing.T) string {
 	var b strings.Builder
 	b.WriteString(rolesHead)
@@ -39,11 +39,9 @@ func rolesSection(t *testing.T) string {
 			if role.Kind != "ClusterRole" {
 				continue
 			}
-			fmt.Fprintf(&b, "\n### %s\n", role.Name)
 			if purpose := purposeOf(role.Name, string(file), document); purpose != "" {
-				fmt.Fprintf(&b, "\nPurpose: %s.\n", strings.TrimSuffix(purpose, "."))
+				fmt.Fprintf(&b, "- `%s`: %s.\n", role.Name, strings.TrimSuffix(purpose, "."))
 			}
-			b.WriteString(rulesTable(role.Rules))
 		}
 	}
 	return b.String()
@@ -65,19 +63,4 @@ func purposeOf(role, file, document string) string {
 		words = append(words, strings.Fields(text)...)
 	}
 	return strings.Join(words, " ")
-}
-
-// rulesTable returns a table with one row for each rule of a role.
-func rulesTable(rules []rbacv1.PolicyRule) string {
-	var b strings.Builder
-	b.WriteString("\n|API group|Resources|Verbs|\n|---|---|---|\n")
-	for _, rule := range rules {
-		group := cmp.Or(strings.Join(rule.APIGroups, ", "), "core")
-		resources := strings.Join(rule.Resources, ", ")
-		if len(rule.ResourceNames) > 0 {
-			resources += " named " + strings.Join(rule.ResourceNames, ", ")
-		}
-		fmt.Fprintf(&b, "|%s|%s|%s|\n", group, resources, strings.Join(rule.Verbs, ", "))
-	}
-	return b.String()
 }
