@@ -211,6 +211,18 @@ func TestAForkAndDependabotGetNoSecretWhateverTheLabels(t *testing.T) {
 	}
 }
 
+// Dependabot's update may have changed the actions of the job that comments, whose token may write.
+func TestTheJobThatMayWriteRunsForNoForkAndNotForDependabot(t *testing.T) {
+	for _, isFork := range []bool{false, true} {
+		r := newPullRequest(t, 0)
+		r.Fork, r.Dependabot = isFork, !isFork
+		r.Job = "comment"
+		for _, release := range []ci.Pipeline{webRelease, inMode(ci.Kind), inMode(ci.Runner)} {
+			runJob(t, r, "github", release, 0, forge.Skipped)
+		}
+	}
+}
+
 func withSubmodules(mode string) ci.Pipeline {
 	p := inMode(mode)
 	p.HasSubmodules = true

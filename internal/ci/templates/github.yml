@@ -3,8 +3,8 @@
 <%- if .NamesSecrets %>
 # Who gets the secrets that this file names? No label changes that, and neither does who starts the job.
 # - A colleague, whose pull request comes from a branch of this repository, gets all of them.
-# - A fork gets none. Dependabot gets none. <% if .NeedsSecrets %>Their code is not run, so the job is red if it needs a test.<% else %>Their code runs, so use only GitHub's own runners.<% end %>
-# - A merge queue gets all of them<% if .NeedsSecrets %> if you set the variable PLIMSOLL_TEST_QUEUE to true. Otherwise it is not tested<% end %>.
+# - A fork gets none. Dependabot gets none. <% if .NeedsSecrets %>Plimsoll builds nothing for them, and is red if a test is due.<% else %>Their code runs, so use only GitHub's own runners.<% end %>
+# - Any commit in a merge queue gets all of them<% if .NeedsSecrets %> if the variable PLIMSOLL_TEST_QUEUE is true, or else is not tested<% end %>.
 <%- else %>
 # This file names no secret, so nobody gets one. Add none by hand: a person's label would give it to Dependabot's update.
 # The code of a fork and of Dependabot runs too, so use only GitHub's own runners.
@@ -93,12 +93,12 @@ jobs:
           echo "The last test of this commit: ${RESULT:-none}. Only Dependabot's own run tests its update, so run that again after a label."
           [ "$RESULT" = success ]
 <%- end %>
-  comment<% .Suffix %>: # may write, so it uses no code and no cache of the pull request. It has no secret
+  comment<% .Suffix %>: # may write, so it runs no code of the pull request, and no action that Dependabot has updated
     needs: <% .TestJob %>
-    if: ${{ !cancelled() && needs.<% .TestJob %>.result != 'skipped' && github.event.pull_request.head.repo.full_name == github.repository }}
+    if: ${{ !cancelled() && github.event.pull_request.head.repo.full_name == github.repository &&
+      github.event.pull_request.user.login != 'dependabot[bot]' && needs.<% .TestJob %>.result != 'skipped' }}
     permissions: {contents: read, pull-requests: write}
     runs-on: ubuntu-24.04
-    timeout-minutes: 20
     steps:
 <%- if .IsCommitted %>
       - uses: <% uses "checkout" %>
