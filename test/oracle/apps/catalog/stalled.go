@@ -59,7 +59,8 @@ func AllNew() []Stalled {
 		alone("tomcat", "a JVM with sessions", 20, "/examples/jsp/jsp2/el/basic-arithmetic.jsp"),
 		alone("mlflow", "Python, with two workers", 10, "/api/2.0/mlflow/experiments/search?max_results=20"),
 		{Kind: "Go", Table: "ships", App: App{
-			Name: "pgweb", Database: "postgresql", Rate: 20, routes: []route{{1, "/api/tables/ships/rows?offset={900}"}},
+			Name: "pgweb", Database: "postgresql", Rate: 20,
+			routes: []route{{1, "/api/tables/ships/rows?offset={900}"}},
 		}},
 		{Kind: "Node.js", App: products("stock"), Table: "product", Heap: true, Restricted: true},
 		{Kind: "a JVM", App: products("cranes"), Table: "product", Heap: true, TLS: true},
