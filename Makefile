@@ -43,7 +43,7 @@ build: ## Everyday: build bin/plimsoll, the kubectl plugin and the demo service
 demo: build ## Everyday: find the demo service's limits on this machine, in about five minutes
 	bin/plimsoll demo
 
-test: ## Everyday: the tests that need only Go and Git, in about four minutes with warm caches
+test: ## Everyday: the tests that need only Go and Git, in about seven minutes with warm caches
 	@GO='$(GO)' test/all.sh test $(PACKAGES)
 
 integration: ## Everyday: the tests that need a cluster or other programs; as root it installs them
