@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/plimsoll/plimsoll/test/support/built"
 	"github.com/plimsoll/plimsoll/test/support/forge"
@@ -27,12 +26,12 @@ type recipe struct {
 }
 
 var recipes = map[string]recipe{
-	"new-service":      {section{"kubernetes.md", "A new service"}, followNewService},
-	"releases":         {section{"releases.md", "Test a new image"}, followNextRelease},
-	"launch":           {section{"kubernetes.md", "A launch"}, followLaunch},
-	"ci":               {section{"ci.md", "In a cluster"}, followPipeline},
-	"log-in":           {section{"load.md", "A log-in"}, followLogIn},
-	"weekly":           {section{"weekly.md", "A pull request every week"}, followWeekly},
+	"new-service": {section{"kubernetes.md", "A new service"}, followNewService},
+	"releases":    {section{"releases.md", "Test a new image"}, followNextRelease},
+	"launch":      {section{"kubernetes.md", "A launch"}, followLaunch},
+	"ci":          {section{"ci.md", "In a cluster"}, followPipeline},
+	"log-in":      {section{"load.md", "A log-in"}, followLogIn},
+	"weekly":      {section{"weekly.md", "A pull request every week"}, followWeekly},
 }
 
 // reasons is no recipe of its own, because it goes on from the result of the new service.

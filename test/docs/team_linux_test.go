@@ -2,12 +2,18 @@ package docs
 
 import (
 	"fmt"
+	"io"
+	"log"
+	"net"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/google/go-containerregistry/pkg/registry"
 
 	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/forge"
@@ -115,6 +121,20 @@ func (m *team) recordHistory() string {
 	series := fmt.Sprintf(`{namespace="apps",container!="",__name__=~%q}`, strings.Join(metrics, "|"))
 	past.Repeat(t, m.scraping, history, series, began, historyLength)
 	return history
+}
+
+// serveRegistry starts a registry, and returns the address that it has both on the node and on this machine.
+func serveRegistry(t *testing.T, cluster *kube.Cluster) string {
+	onNode := cluster.ListenOnNode(t)
+	here, err := net.Listen("tcp", onNode.Addr().String())
+	must(t, err)
+	images := registry.New(registry.Logger(log.New(io.Discard, "", 0)))
+	server := &http.Server{Handler: images, ReadHeaderTimeout: time.Minute}
+	t.Cleanup(func() { _ = server.Close() })
+	for _, listener := range []net.Listener{onNode, here} {
+		go func() { _ = server.Serve(listener) }() // until it is closed
+	}
+	return fmt.Sprintf("localhost:%d", here.Addr().(*net.TCPAddr).Port)
 }
 
 func must(t *testing.T, err error) {
