@@ -10,7 +10,7 @@ As root on Debian or Ubuntu, this target installs what is missing of these packa
   for a cluster   gcc, iptables, iproute2, the CNI plugins, pkg-config and libseccomp
   servers         Prometheus, PostgreSQL, Redis, RabbitMQ and OpenSSH, none of which is started as a service
   runtimes        Java, Node.js, PHP, Gunicorn, Puma, Celery, Sidekiq, Active Job and Python's gRPC
-  tools           Chromium, tmux and curl
+  tools           Chromium, tmux, curl and ShellCheck
   for make e2e    nginx, nghttp2, MkDocs, JMeter, Locust, Artillery and k6
 Your cache directory gets a Docker engine, Helm, the programs of a cluster, and the gRPC packages of Node.js.
 TEXT
@@ -18,6 +18,7 @@ TEXT
 $need chromium chromium
 $need tmux tmux
 $need curl curl
+$need shellcheck shellcheck
 $need ip iproute2
 $need iptables iptables
 $need prometheus prometheus
