@@ -56,9 +56,11 @@ func askForLiveData(closes, samples bool) (_ scenarios.Bytes, profile places.Nod
 	sum := s.call("", "Runtime.evaluate", held).Result.Value
 	for _, worker := range s.workers {
 		// collectGarbage needs the event loop, but an idle worker of a pool blocks in Atomics.wait. The end of a
-		// profile collects at once.
-		s.call(worker, "HeapProfiler.startSampling", "{}")
-		s.call(worker, "HeapProfiler.stopSampling", "{}")
+		// profile collects at once. The first collection may only finish one that had begun, and then keeps garbage.
+		for range 2 {
+			s.call(worker, "HeapProfiler.startSampling", "{}")
+			s.call(worker, "HeapProfiler.stopSampling", "{}")
+		}
 		sum += s.call(worker, "Runtime.evaluate", held).Result.Value
 	}
 	err = s.err
