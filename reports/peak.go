@@ -114,9 +114,12 @@ func planLines(needs string, p trial.PeakPlan) []string {
 	}
 	switch {
 	case p.OwnTarget:
-		hpa := fmt.Sprintf("%s keeps %d to %d Pods. With a CPU target of %s, it adds a Pod at %s per Pod.",
+		hpa := fmt.Sprintf("%s keeps %d to %d Pods. With a CPU target of %s, it adds a Pod at %s per Pod",
 			clean(p.ScaledBy), p.Min, p.Max, targetText(p), units.Rate(p.AddsAt))
-		return []string{text, hpa}
+		if most := autoscaling.ReplicasFor(p.Peak, p.AddsAt, p.Pods, p.Max); most > p.Pods {
+			hpa += fmt.Sprintf(", so it may run %d", most)
+		}
+		return []string{text, hpa + "."}
 	case p.ScaledBy != "":
 		return []string{text, "The number of Pods is up to " + clean(p.ScaledBy) + ", which the test can't predict."}
 	}

@@ -13,6 +13,8 @@ const (
 	riseTime   = 5 * time.Minute
 	// actsSurely is how far a load has to be above the point at which an HPA acts, because the measured CPU varies.
 	actsSurely = 1.05
+	// mayNotAct is how far above that point an HPA may still wait, because a deployed Pod uses less CPU than the test.
+	mayNotAct = 1.15
 	// spareReplicas is a new maximum divided by the Pods at the peak.
 	spareReplicas = 1.25
 )
@@ -54,7 +56,7 @@ func (p Peak) Plan() trial.PeakPlan {
 	if plan.OwnTarget {
 		target, _ := p.rounded(min(p.Target, p.targetFor(p.Passed)))
 		plan.AddsAt = p.loadAt(target)
-		plan.Pods = p.podsAt(plan.AddsAt, p.Min)
+		plan.Pods = p.surePodsAt(plan.AddsAt, p.Min)
 	} else {
 		plan.Pods = max(p.podsAt(p.Passed, p.Min), p.Replicas)
 	}
@@ -71,7 +73,7 @@ func (p Peak) Plan() trial.PeakPlan {
 	if plan.OwnTarget {
 		plan.TargetCPU, plan.TargetPercent = p.rounded(plan.TargetCPU)
 		plan.AddsAt = p.loadAt(plan.TargetCPU)
-		plan.Pods = p.podsAt(plan.AddsAt, plan.Min)
+		plan.Pods = p.surePodsAt(plan.AddsAt, plan.Min)
 	}
 	plan.Max = p.Max
 	if most := max(plan.Pods, p.podsAt(plan.AddsAt, plan.Min)); most > p.Max {
@@ -99,6 +101,16 @@ func (p Peak) targetFor(addsAt float64) float64 { return addsAt * p.CPU / (1 + p
 // HPA may run more, because it aims at its target and not at the end of its tolerance.
 func (p Peak) podsAt(addsAt float64, least int) int {
 	return ReplicasFor(p.Load, addsAt, max(least, 1), math.MaxInt32)
+}
+
+// surePodsAt is podsAt, but it returns the minimum if the HPA would only just leave that minimum, and if so many Pods
+// survive the loss of one. The plan then holds whether the HPA adds a Pod or not.
+func (p Peak) surePodsAt(addsAt float64, least int) int {
+	pods := p.podsAt(addsAt, least)
+	if pods == least+1 && p.podsAt(mayNotAct*addsAt, least) == least && p.podsAt(p.Passed, 1) < least {
+		return least
+	}
+	return pods
 }
 
 // rounded returns the target that a manifest can hold and that is no later than target, within the owner's bounds.

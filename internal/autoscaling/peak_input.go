@@ -56,7 +56,7 @@ func KeptPods(s Snapshot, m *Measured) *trial.KeptPods {
 		h := v.scaler()
 		peak, metric := v.decidingPeak(h)
 		if today := v.pointOf(v.before, metric); today > 0 {
-			kept.Before = min(peak.podsAt(peak.loadAt(today), h.Min), h.Max)
+			kept.Before = min(peak.surePodsAt(peak.loadAt(today), h.Min), h.Max)
 		}
 	}
 	return &kept

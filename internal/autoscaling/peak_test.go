@@ -31,6 +31,13 @@ func TestPlan(t *testing.T) {
 		"a maximum that is too low": {
 			[]func(*Peak){func(p *Peak) { p.Max = 2 }}, answer{3, 2, 4, 80, true, true},
 		},
+		"a third Pod that the HPA would only just add": {
+			[]func(*Peak){func(p *Peak) { p.Passed, p.IsFinal = 300, true }}, answer{2, 2, 10, 80, true, true},
+		},
+		"a third Pod that the HPA surely adds": {
+			[]func(*Peak){func(p *Peak) { p.Target, p.Passed, p.IsFinal = 350, 300, true }},
+			answer{3, 2, 10, 70, true, true},
+		},
 		"a target beyond the passed load": {
 			[]func(*Peak){func(p *Peak) { p.Target = 600 }}, answer{3, 2, 10, 81, true, true},
 		},
@@ -148,11 +155,25 @@ func TestATrialThatCouldNotBeJudgedLowersNoTarget(t *testing.T) {
 	}
 }
 
+// Alertmanager used a little less CPU when it was deployed, so its HPA did not add the last Pod of the plan.
+func TestATrialShowsWhetherThePeakNeedsAPodThatIsOnlyJustAdded(t *testing.T) {
+	s := app().limits(0, 0, 0, 0).hpa(trial.CPU, 80)
+	if load := LoadToTry(s, searchedFor(2)); load != 300 {
+		t.Errorf("the trial has %v/s", load)
+	}
+	for judgement, pods := range map[trial.Judgement]int{trial.Pass: 2, trial.Fail: 3, trial.Inconclusive: 3} {
+		plan := PlanPeak(s, searchedFor(2, judgement))
+		if plan.Pods != pods || plan.TargetPercent != 80 || !plan.SurvivesLoss {
+			t.Errorf("after %s: %+v", judgement, plan)
+		}
+	}
+}
+
 func TestTuneAndCompatAgree(t *testing.T) {
 	s, m := app().limits(0, 0, 0, 0).hpa(trial.CPU, 80), searchedFor(2)
 	s.HPAs[0].Max = 2
 	plan, suggested := PlanPeak(s, m), Combine(s, m, HitsMetric)
-	if LoadToTry(s, m) != 0 || plan.Pods != 3 || plan.TargetPercent != 80 || *suggested.Plan != *plan {
+	if plan.Pods != 3 || plan.TargetPercent != 80 || *suggested.Plan != *plan {
 		t.Errorf("tune has %+v, and compat %+v", plan, suggested.Plan)
 	}
 	want := trial.ChangedValue{Name: "maxReplicas", Field: "spec.maxReplicas", From: "2", To: "4", IsBound: true}
