@@ -177,6 +177,7 @@ func (s *search) readProof(t *trial.Trial) {
 	p := &s.proofs
 	if t.Verdict.Judgement == trial.Pass {
 		p.failed, p.row = nil, 0
+		s.readBesideUnreadHeaps(t)
 		return
 	}
 	p.failed, p.row = t, p.row+1

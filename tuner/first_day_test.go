@@ -97,6 +97,26 @@ func TestAQuotaKeepsRoomForTheMaximumOfTheHPA(t *testing.T) {
 	}
 }
 
+func TestAMaximumOfAHundredPodsLeavesTheLimitGenerous(t *testing.T) {
+	s := newServiceOf(t, "")
+	s.goal.Pods, s.goal.MostPods = 2, 100
+	s.goal.Ranges = []trial.Range{{Resource: trial.Memory, Max: int64(8192 * mi), Spare: true, Required: true}}
+	if _, result := s.tune(t, 1); result.Settings[0].MemoryLimit != 384*mi {
+		t.Errorf("got %+v", result.Settings[0])
+	}
+}
+
+func TestTheDataInTheHeapOfAnUnreadJVMCountsOnce(t *testing.T) {
+	s := newServiceOf(t, "pile_up: {stall: 0s}")
+	s.app.Unread, s.app.Anon, s.app.BesideHeap, s.app.HeapShare = true, 60*mi, 100*mi, 0.5
+	s.goal.Heaps = []trial.Heap{{Container: "app", Source: "its options", Share: 0.5, Fillable: true}}
+	trials, result := s.tune(t, 1)
+	got := result.Settings[0]
+	if beside := got.MemoryRequest - got.MemoryLimit/2; beside < 100*mi || beside > 125*mi {
+		t.Errorf("got %+v, by the trials %s: %s", got, purposesOf(trials), result.Evidence[1].RequestReason)
+	}
+}
+
 func TestTheDataInTheHeapOfNodeJSCountsOnce(t *testing.T) {
 	s := newServiceOf(t, "qos: guaranteed, pile_up: {stall: 0s}")
 	s.app.NodeJS, s.app.Anon, s.app.BesideHeap, s.app.HeapShare = true, 40*mi, 100*mi, 0.5

@@ -213,6 +213,23 @@ func (s *search) readFullHeap(l *limit, t *trial.Trial) bool {
 	return true
 }
 
+// readBesideUnreadHeaps learns from a scenario that passed with a filled heap what a JVM holds beside that heap, if its
+// live data can't be read. Otherwise the used part of the heap would count twice: in the full heap, and beside it.
+// Only the first such trial counts, because each new figure would change the limit and need another trial.
+func (s *search) readBesideUnreadHeaps(t *trial.Trial) {
+	for _, container := range t.Step.FullHeaps {
+		l := s.memoryOf(container)
+		if t.Step.Purpose != trial.Shape || l.collects || l.facts.Heap == nil || l.facts.Rest.Amount > 0 {
+			continue
+		}
+		// Outside of these bounds, the heap was not filled, or has another size than Plimsoll assumes.
+		rest := heldOf(t, container) - l.facts.Ceiling(t.Step.Settings.Limit(l.Limit))
+		if rest > 0 && rest < heldOf(s.firstPass, container) {
+			l.facts.Rest = figureOf(t, rest)
+		}
+	}
+}
+
 func liveData(c trial.ContainerSecond) float64  { return known(c.LiveData) }
 func anonymous(c trial.ContainerSecond) float64 { return known(cmp.Or(c.Anonymous, c.Memory)) }
 

@@ -22,6 +22,9 @@ const (
 	overUsage = 2.5
 	// oneCore is the step of a generous CPU limit, in millicores.
 	oneCore = 1000
+	// mostGrowth is the most Pods, as a multiple of today's, for which a generous limit leaves room in a quota. Many
+	// charts allow 100 Pods, and room for all of those would leave each Pod a limit that one large request exceeds.
+	mostGrowth = 5
 )
 
 // MemoryLimitCostsNothing reports whether a container gets its first memory limit, and a higher limit would leave its
@@ -90,10 +93,11 @@ func (c container) generousCPULimit() Value {
 	return c.decide(cpuRequestAndLimit, append(needs, c.stepsAboveFailures(c.Failures)...), c.searchBounds())
 }
 
-// withinQuota lowers a generous limit until a quota on limits has room for all the Pods that an autoscaler may run, and
-// for one more in a rollout.
+// withinQuota lowers a generous limit until a quota on limits has room for the Pods that an autoscaler may run, and for
+// one more in a rollout.
 func (c container) withinQuota(limit need) need {
-	pods := max(c.goal.Pods, c.goal.MostPods, 1) + 1
+	today := max(c.goal.Pods, 1)
+	pods := max(today, min(c.goal.MostPods, mostGrowth*today)) + 1
 	for _, r := range c.ranges() {
 		if most := c.goal.Steps.Down(c.Resource, r.Max/int64(pods)); r.Required && r.Max > 0 && most < limit.Amount {
 			limit = exactly(trial.FromBounds, most, "the quota has room for %d Pods of this size", pods)

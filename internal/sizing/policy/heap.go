@@ -63,6 +63,11 @@ func (c container) heapIsMeasured() bool {
 // returns all the memory that the container needed, which is the cautious assumption.
 func (c container) besideHeap() float64 { return cmp.Or(c.Rest.Amount, c.Need.Amount) }
 
+// besideHeapText returns besideHeap in words, such as "97Mi", or "up to 135Mi" if that amount was not measured.
+func (c container) besideHeapText() string {
+	return when(c.Rest.Amount == 0, "up to ") + c.text(c.besideHeap())
+}
+
 // limitForHeap returns the lowest memory limit under which the heap may grow to size bytes. If no allowed limit gives
 // so large a heap, the result is above c.Max.
 func (c container) limitForHeap(size float64) float64 {
@@ -181,7 +186,7 @@ func (c container) roomForFullHeap(limitSoFar int64) need {
 	}
 	saving := when(memoryIsEqual(c.goal, c.Container), c.smallerHeapText(limit))
 	return exactly(trial.FromHeap, limit, "it used %s beside its heap%s%s%s",
-		c.text(c.besideHeap()), margins, c.fullHeapText(limit), saving)
+		c.besideHeapText(), margins, c.fullHeapText(limit), saving)
 }
 
 // fullHeapText returns words such as ", and a full heap of 256Mi (-Xmx256m)". They end a reason, because a percentage

@@ -109,7 +109,7 @@ func (c container) testedHeapWhenFull(limit int64) need {
 	}
 	margin := c.besideHeap() * c.headroom / 2
 	return c.roundedUp(trial.FromHeap, heap+c.besideHeap()+margin, why+", and %s is beside it, plus %s%s",
-		c.text(heap), c.text(c.besideHeap()), c.text(margin), saving)
+		c.text(heap), c.besideHeapText(), c.text(margin), saving)
 }
 
 // requestCoversAJobsPeak reports whether the container belongs to a Job and keeps a memory limit that is above its
