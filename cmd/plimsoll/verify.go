@@ -40,7 +40,7 @@ With -A, --all or -l it takes each workload whose requests or limits changed in 
 table. A scan.json or a fleet.json gives the same table for its workloads.
 In your Git checkout, it names the commit to revert.
 
-Exit codes: 0 it holds · 1 undo it; the command is printed · 3 too early to tell, or not known.`,
+Exit codes: 0 it holds · 1 undo it, or raise a limit · 3 too early to tell, or not known.`,
 		Example: `  plimsoll verify --prometheus-url http://127.0.0.1:9090
   plimsoll verify -A
   plimsoll verify deploy/web -n shop --prometheus-url http://127.0.0.1:9090 -o json`,
