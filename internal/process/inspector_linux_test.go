@@ -91,7 +91,9 @@ const child = require("child_process").fork("` + plain + `"); process.on("SIGTER
 cluster.setupPrimary({exec: "` + plain + `", silent: true});
 const count = () => ++ready == 3 && console.log("ready");
 for (let i = 0; i < 3; i++) cluster.fork().process.stdout.once("data", count)`, 150},
-		{"an idle thread", "", "new (require('worker_threads').Worker)(`" + idle + "`, {eval: true})" +
+		// As on a busy machine, no other thread finishes the marking that the worker's garbage has started.
+		{"an idle thread", "", "require('v8').setFlagsFromString('--no-concurrent-marking');" +
+			"new (require('worker_threads').Worker)(`" + idle + "`, {eval: true})" +
 			`.on("message", () => console.log("ready"))`, 20},
 	} {
 		t.Run(c.name, func(t *testing.T) {
