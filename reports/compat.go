@@ -80,7 +80,7 @@ func combinationLine(k autoscaling.Combination) string {
 // combinationNotes returns the sentences on the plan for the peak, on a queue and on the VPA.
 func combinationNotes(k autoscaling.Combination) (all []string) {
 	if k.Plan != nil {
-		all = planLines(peakNeeds(*k.Plan), *k.Plan)
+		all = planLines(peakNeeds(*k.Plan), "should keep", *k.Plan)
 	}
 	if k.Max > 0 && (k.Plan == nil || !k.Plan.OwnTarget) {
 		all = append(all, suggestionText(k))

@@ -43,9 +43,9 @@ func peakLines(r Run) []string {
 	case launchOf(r) != nil:
 		return launchLines(*r.Goal.Launch, result)
 	case result.Verified && result.Peak != nil:
-		return planLines(peakNeeds(*result.Peak), *result.Peak)
+		return planLines(peakNeeds(*result.Peak), "keeps", *result.Peak)
 	case capacityPlan(r) != nil:
-		return planLines(peakNeeds(*capacityPlan(r)), *capacityPlan(r))
+		return planLines(peakNeeds(*capacityPlan(r)), "should keep", *capacityPlan(r))
 	}
 	return nil
 }
@@ -90,15 +90,16 @@ func launchLines(planned trial.Launch, result trial.Result) []string {
 	if result.Peak == nil {
 		return []string{needs + "."}
 	}
-	return planLines(needs, *result.Peak)
+	return planLines(needs, "keeps", *result.Peak)
 }
 
 func peakNeeds(p trial.PeakPlan) string {
 	return fmt.Sprintf("A peak of %s needs %s", units.Rate(p.Peak), units.Count(p.Pods, "Pod"))
 }
 
-// planLines returns the sentences on a plan. needs is the clause that says how many Pods the peak needs.
-func planLines(needs string, p trial.PeakPlan) []string {
+// planLines returns the sentences on a plan. needs is the clause that says how many Pods the peak needs. keeps is
+// the verb for the bounds of an HPA, which are only advice unless apply sets them.
+func planLines(needs, keeps string, p trial.PeakPlan) []string {
 	text := fmt.Sprintf("%s. One Pod has passed %s", needs, units.Rate(p.Passed))
 	switch {
 	case p.Pods == 1 && p.IsShown():
@@ -114,8 +115,8 @@ func planLines(needs string, p trial.PeakPlan) []string {
 	}
 	switch {
 	case p.OwnTarget:
-		hpa := fmt.Sprintf("%s keeps %d to %d Pods. With a CPU target of %s, it adds a Pod at %s per Pod",
-			clean(p.ScaledBy), p.Min, p.Max, targetText(p), units.Rate(p.AddsAt))
+		hpa := fmt.Sprintf("%s %s %d to %d Pods. With a CPU target of %s, it adds a Pod at %s per Pod",
+			clean(p.ScaledBy), keeps, p.Min, p.Max, targetText(p), units.Rate(p.AddsAt))
 		if most := autoscaling.ReplicasFor(p.Peak, p.AddsAt, p.Pods, p.Max); most > p.Pods {
 			hpa += fmt.Sprintf(", so it may run %d", most)
 		}

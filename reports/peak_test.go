@@ -21,6 +21,12 @@ func TestAResultSaysHowManyPodsThePeakNeeds(t *testing.T) {
 			want: "A peak of 300/s needs 3 Pods. One Pod has passed 150/s, so the peak survives the loss of one Pod.\n" +
 				"HPA web keeps 2 to 10 Pods. With a CPU target of 80%, it adds a Pod at 141/s per Pod.\n",
 		},
+		"a Pod that the HPA may add": {
+			plan: trial.PeakPlan{
+				Pods: 2, Needed: 150, ScaledBy: "HPA web", OwnTarget: true, Min: 2, Max: 10, AddsAt: 141,
+			},
+			want: "it adds a Pod at 141/s per Pod, so it may run 3.\n",
+		},
 		"more replicas": {
 			plan: trial.PeakPlan{Pods: 3, Needed: 150, SurvivesLoss: true, Replicas: 2}, replicas: 3,
 			want: "A peak of 300/s needs 3 Pods.",

@@ -90,8 +90,12 @@ func (c *Combination) scaleOut(s Snapshot, m *Measured) {
 	peak, _ := v.decidingPeak(h)
 	c.Target = c.Plan.AddsAt / (1 + peak.Tolerance)
 	c.Min = c.Plan.Min
-	c.Max = max(c.Plan.Max, m.PeakPods)
+	c.Plan.Max = max(c.Plan.Max, m.PeakPods)
+	c.Max = c.Plan.Max
 	c.Replicas = []LoadReplicas{{"peak", c.Plan.Peak, peak.podsAt(c.Plan.AddsAt, c.Min)}}
+	if c.Plan.OwnTarget {
+		c.Replicas[0].Replicas = c.Plan.Pods
+	}
 	if m.Startup == nil {
 		c.Notes = append(c.Notes, "no start was measured at these limits, so the target leaves no room for a slow start")
 	} else {

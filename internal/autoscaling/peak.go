@@ -103,14 +103,15 @@ func (p Peak) podsAt(addsAt float64, least int) int {
 	return ReplicasFor(p.Load, addsAt, max(least, 1), math.MaxInt32)
 }
 
-// surePodsAt is podsAt, but it returns the minimum if the HPA would only just leave that minimum, and if so many Pods
-// survive the loss of one. The plan then holds whether the HPA adds a Pod or not.
+// surePodsAt is podsAt, but it returns the minimum if the HPA would only just add one Pod to that minimum, and if the
+// minimum survives the loss of a Pod. The plan then holds whether the HPA adds that Pod or not.
 func (p Peak) surePodsAt(addsAt float64, least int) int {
-	pods := p.podsAt(addsAt, least)
-	if pods == least+1 && p.podsAt(mayNotAct*addsAt, least) == least && p.podsAt(p.Passed, 1) < least {
+	mayStay := p.Replicas <= least && p.podsAt(mayNotAct*addsAt, least) == least
+	addsOneAtMost := p.podsAt(addsAt/(1+p.Tolerance), least) <= least+1
+	if mayStay && addsOneAtMost && p.podsAt(p.Passed, 1) < least {
 		return least
 	}
-	return pods
+	return p.podsAt(addsAt, least)
 }
 
 // rounded returns the target that a manifest can hold and that is no later than target, within the owner's bounds.

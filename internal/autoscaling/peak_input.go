@@ -55,8 +55,9 @@ func KeptPods(s Snapshot, m *Measured) *trial.KeptPods {
 	if plan.OwnTarget {
 		h := v.scaler()
 		peak, metric := v.decidingPeak(h)
+		kept.After = peak.podsAt(plan.AddsAt, plan.Pods) // the cost includes a Pod that the HPA may add
 		if today := v.pointOf(v.before, metric); today > 0 {
-			kept.Before = min(peak.surePodsAt(peak.loadAt(today), h.Min), h.Max)
+			kept.Before = min(peak.podsAt(peak.loadAt(today), h.Min), h.Max)
 		}
 	}
 	return &kept

@@ -34,6 +34,14 @@ func TestPlan(t *testing.T) {
 		"a third Pod that the HPA would only just add": {
 			[]func(*Peak){func(p *Peak) { p.Passed, p.IsFinal = 300, true }}, answer{2, 2, 10, 80, true, true},
 		},
+		"a third Pod that runs today": {
+			[]func(*Peak){func(p *Peak) { p.Replicas, p.Passed, p.IsFinal = 3, 300, true }},
+			answer{3, 2, 10, 80, true, true},
+		},
+		"two Pods that the HPA adds at once": {
+			[]func(*Peak){func(p *Peak) { p.Load, p.Min, p.Max, p.Passed, p.IsFinal = 1500, 10, 20, 300, true }},
+			answer{11, 10, 20, 80, true, true},
+		},
 		"a third Pod that the HPA surely adds": {
 			[]func(*Peak){func(p *Peak) { p.Target, p.Passed, p.IsFinal = 350, 300, true }},
 			answer{3, 2, 10, 70, true, true},
@@ -158,6 +166,7 @@ func TestATrialThatCouldNotBeJudgedLowersNoTarget(t *testing.T) {
 // Alertmanager used a little less CPU when it was deployed, so its HPA did not add the last Pod of the plan.
 func TestATrialShowsWhetherThePeakNeedsAPodThatIsOnlyJustAdded(t *testing.T) {
 	s := app().limits(0, 0, 0, 0).hpa(trial.CPU, 80)
+	s.Workload.Replicas, s.HPAs[0].Current = new(2), 2
 	if load := LoadToTry(s, searchedFor(2)); load != 300 {
 		t.Errorf("the trial has %v/s", load)
 	}
@@ -166,6 +175,18 @@ func TestATrialShowsWhetherThePeakNeedsAPodThatIsOnlyJustAdded(t *testing.T) {
 		if plan.Pods != pods || plan.TargetPercent != 80 || !plan.SurvivesLoss {
 			t.Errorf("after %s: %+v", judgement, plan)
 		}
+		suggested, paid := Combine(s, searchedFor(2, judgement), HitsMetric), KeptPods(s, searchedFor(2, judgement))
+		if suggested.Replicas[0].Replicas != pods || paid.After != 3 {
+			t.Errorf("after %s, compat has %+v, and the cost is for %+v", judgement, suggested.Replicas, paid)
+		}
+	}
+}
+
+func TestTheMaximumForAFailedZoneIsThatOfThePlan(t *testing.T) {
+	m := searchedFor(2)
+	m.PeakPods = 40
+	if suggested := Combine(app().hpa(trial.CPU, 80), m, HitsMetric); suggested.Max != 40 || suggested.Plan.Max != 40 {
+		t.Errorf("the suggestion has %d, and its plan %d", suggested.Max, suggested.Plan.Max)
 	}
 }
 
@@ -173,7 +194,7 @@ func TestTuneAndCompatAgree(t *testing.T) {
 	s, m := app().limits(0, 0, 0, 0).hpa(trial.CPU, 80), searchedFor(2)
 	s.HPAs[0].Max = 2
 	plan, suggested := PlanPeak(s, m), Combine(s, m, HitsMetric)
-	if plan.Pods != 3 || plan.TargetPercent != 80 || *suggested.Plan != *plan {
+	if LoadToTry(s, m) != 0 || plan.Pods != 3 || plan.TargetPercent != 80 || *suggested.Plan != *plan {
 		t.Errorf("tune has %+v, and compat %+v", plan, suggested.Plan)
 	}
 	want := trial.ChangedValue{Name: "maxReplicas", Field: "spec.maxReplicas", From: "2", To: "4", IsBound: true}
