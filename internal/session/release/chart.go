@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 
+	core "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
@@ -79,10 +80,16 @@ func (c Chart) Description() string {
 	return fmt.Sprintf("rendered as the release %s, %s", c.Release, c.Source)
 }
 
-// Warning returns what the user has to know if the workload may be deployed under another name, and else "".
-func (c Chart) Warning() string {
+// warning returns what the user has to know if the workload may be deployed under another name, and else "". It warns
+// of values that stay only if the workload has any.
+func (c Chart) warning(workload unstructured.Unstructured) string {
 	if c.Doubt == "" {
 		return ""
+	}
+	template, _ := kubernetes.PodTemplate(workload) // the caller reports a broken template
+	hasValues := func(in core.Container) bool { return len(in.Resources.Requests)+len(in.Resources.Limits) > 0 }
+	if !slices.ContainsFunc(template.Spec.Containers, hasValues) {
+		return c.Doubt + "; if the chart is installed already, --release names that release"
 	}
 	return c.Doubt + ", so the workload is not taken for a new service, and apply lowers no value; " +
 		"--release names the installed release"

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/plimsoll/plimsoll/internal/fault"
@@ -179,5 +180,17 @@ func TestSecretValuesOfSetAreNeitherPrintedNorStored(t *testing.T) {
 	}
 	if stored, _ := json.Marshal(r.Chart); strings.Contains(string(stored), "hunter") {
 		t.Errorf("the result has %s", stored)
+	}
+}
+
+func TestOnlyAChartWithValuesIsWarnedThatTheyStay(t *testing.T) {
+	for resources, want := range map[string]bool{`{}`: false, `{"requests": {"cpu": "1"}}`: true} {
+		var workload unstructured.Unstructured
+		err := workload.UnmarshalJSON([]byte(`{"apiVersion": "apps/v1", "kind": "Deployment",
+			"spec": {"template": {"spec": {"containers": [{"name": "app", "resources": ` + resources + `}]}}}}`))
+		got := Chart{Doubt: "you may not list workloads"}.warning(workload)
+		if err != nil || !strings.Contains(got, "--release") || strings.Contains(got, "lowers no value") != want {
+			t.Errorf("with %s: %q, %v", resources, got, err)
+		}
 	}
 }

@@ -189,7 +189,7 @@ func (r *Release) readManifests(ctx context.Context, c Config, request Request) 
 	r.Source = home.source
 	r.Chart = home.chart
 	r.ChartLine = home.chart.Description()
-	if warning := home.chart.Warning(); warning != "" {
+	if warning := home.chart.warning(*r.Workload); warning != "" {
 		r.Warnings = append(r.Warnings, warning)
 	}
 	err = completeTemplate(r.Workload, r.Others)
