@@ -83,7 +83,8 @@ func (r *reader) openLengths(s *shapeDraft) bool {
 			return r.problem(r.at(&s.legs[i].length), "only the last stage can be auto; write a length such as 30s")
 		}
 	}
-	x.AutoWarmup, x.AutoLength = x.Warmup == auto, len(x.Stages) > 0 && x.Stages[len(x.Stages)-1].For == auto
+	x.AutoLength = len(x.Stages) > 0 && x.Stages[len(x.Stages)-1].For == auto
+	x.AutoWarmup = x.Warmup == auto || (x.AutoLength && !r.given(&x.Warmup))
 	window := FirstWindow
 	if x.Kind == Soak {
 		window = SoakWindow

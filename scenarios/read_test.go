@@ -225,7 +225,7 @@ func TestAMissingKeyMeansWhatAGeneratedFileSays(t *testing.T) {
 	service.Containers = []Container{{Name: "app"}}
 	job := service
 	job.Object = "job/report"
-	optional := regexp.MustCompile(`(?m)^(tuning:\n( .*\n)*|  (startup|timeout|protocol|replicas): .*\n)`)
+	optional := regexp.MustCompile(`(?m)^(tuning:\n( .*\n)*|  (startup|timeout|protocol|replicas|  warmup): .*\n)`)
 	for name, generated := range map[string][]byte{
 		"a command": InitCommand([]string{"./server"}, ""),
 		"a service": InitObject(service, Guess{Path: "/", Rate: 10, SLOs: []string{"p99 < 1s"}}),

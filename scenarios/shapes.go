@@ -193,7 +193,9 @@ func scenarioVariants(s *shapeDraft) []variant {
 		fields := []field{
 			must(field{key: "name", value: scalar(&x.Name, name()), doc: "Name in reports."}),
 			must(field{key: "kind", value: scalar(&x.Kind, choice(Ramp, Soak, Steps, spike, Sine)), doc: "How the rate changes over time."}),
-			{key: "warmup", value: scalar(&x.Warmup, durationOrAuto(0, longest)), doc: "Time for the service to warm up. During it, only OOM kills and restarts fail a trial. `auto` uses the warm-up measured in the first trial."},
+			{key: "warmup", value: scalar(&x.Warmup, durationOrAuto(0, longest)), doc: "Time for the service to " +
+				"warm up. During it, only OOM kills and restarts fail a trial. `auto` uses the warm-up measured in " +
+				"the first trial, and is the default with `for: auto`."},
 		}
 		return append(append(fields, own...), field{key: "slos", value: list(&x.SLOs, 1, sloValue), doc: "Extra SLOs for this scenario, besides the top-level `slos`."})
 	}
