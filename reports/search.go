@@ -105,6 +105,9 @@ func ageText(r Run) string {
 	case o.Isolated != nil && !*o.Isolated && o.Load != nil:
 		return fmt.Sprintf(" The service shares a dependency, so only the soak's %s have aged it.",
 			units.Count(int(o.Load.Hits), "request"))
+	case o.Isolated != nil && o.Load != nil:
+		return fmt.Sprintf(" The service got no faster load, so only the soak's %s have aged it.",
+			units.Count(int(o.Load.Hits), "request"))
 	}
 	return ""
 }

@@ -1,6 +1,7 @@
 package tuner
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -70,6 +71,17 @@ func TestLimitsThatCostNothingAreGenerousAndNotSearched(t *testing.T) {
 		got := result.Settings[0]
 		if got.MemoryLimit != want*mi || got.CPULimit != 1000 || purposesOf(trials) != "begin stall scenario confirm" {
 			t.Errorf("%dMi got %+v, by the trials %s", held, got, purposesOf(trials))
+		}
+	}
+}
+
+func TestALimitThatReplacesTheDefaultOfALimitRangeIsGenerous(t *testing.T) {
+	for held, want := range map[scenarios.Bytes]scenarios.Bytes{100: 256, 240: 768} {
+		s := newServiceOf(t, "")
+		s.app.Anon, s.goal.DefaultMemoryRequest, s.goal.DefaultMemoryLimit = held*mi, 128*mi, 256*mi
+		_, result := s.tune(t, 1)
+		if limit := cmp.Or(result.Settings[0].MemoryLimit, s.goal.DefaultMemoryLimit); limit != want*mi {
+			t.Errorf("%dMi got %v: %s", held, limit, result.Evidence[1].LimitReason)
 		}
 	}
 }

@@ -31,9 +31,14 @@ const (
 // request as it is.
 func MemoryLimitCostsNothing(g trial.Goal, e Evidence) bool {
 	isFirst := e.Resource == trial.Memory && g.Before.Limit(e.Limit) == 0 && !LimitStays(g, e)
+	return isFirst && higherLimitIsFree(g, e)
+}
+
+// higherLimitIsFree reports whether a higher memory limit would leave the request as it is, and would suit the user.
+func higherLimitIsFree(g trial.Goal, e Evidence) bool {
 	requestsFullHeap := e.FillsLimit || (e.isShrinkingJVM() && e.LiveData.Amount == 0 && !e.LiveDataUnread)
 	isFree := g.Job == nil && !memoryIsEqual(g, e.Container) && !requestsFullHeap
-	return isFirst && isFree && g.Tuning.MemoryLimit == scenarios.KeepLimit
+	return isFree && g.Tuning.MemoryLimit == scenarios.KeepLimit
 }
 
 // CPULimitCostsNothing reports whether a container gets its first CPU limit, and a higher limit would leave its request
@@ -47,7 +52,10 @@ func CPULimitCostsNothing(g trial.Goal, l trial.Limit) bool {
 // limit also covers the other needs. It returns the zero value if a higher limit would cost money.
 func (c container) generousMemory(others []need) need {
 	needed := c.limitSoFar(others)
-	if !MemoryLimitCostsNothing(c.goal, c.Evidence) || needed == unlimited {
+	isAdded := c.goal.Before.Limit(c.Limit) == 0 && needed != unlimited
+	today, _ := c.todaysLimitWithinRanges() // a LimitRange may have a default
+	keepsDefault := LimitStays(c.goal, c.Evidence) && needed <= today
+	if !isAdded || keepsDefault || !higherLimitIsFree(c.goal, c.Evidence) {
 		return need{}
 	}
 	held := max(c.Held, c.heldBeforeStall())

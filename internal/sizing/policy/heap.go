@@ -129,7 +129,8 @@ func (c container) roomBesideFixedHeap(limitSoFar int64) need {
 	if today := c.todaysLimit(); c.goal.FollowsCheck && limitSoFar <= today && today < limit {
 		return aboveToday(why)
 	}
-	return exactly(trial.FromHeap, limit, "%s", why)
+	saving := when(memoryIsEqual(c.goal, c.Container), c.smallerHeapText(limit))
+	return exactly(trial.FromHeap, limit, "%s%s", why, saving)
 }
 
 // heapForTestedData returns the lowest memory limit whose heap is large enough for the data that the program held in
@@ -172,8 +173,12 @@ func (c container) smallerHeapText(limit int64) string {
 }
 
 // roomForFullHeap returns the lowest memory limit that has room for a full heap, for the memory outside the heap plus
-// headroom, and for program files and caches.
+// headroom, and for program files and caches. It returns the zero value for a heap that garbage never fills at the cost
+// of other memory.
 func (c container) roomForFullHeap(limitSoFar int64) need {
+	if c.Heap.Yields {
+		return need{}
+	}
 	configured, names := c.configured()
 	rest := c.besideHeap()*(1+c.headroom) + c.Files + configured
 	limit := c.limitWithRoomForHeap(0, rest)

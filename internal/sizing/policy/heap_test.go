@@ -1,6 +1,7 @@
 package policy
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
@@ -33,5 +34,24 @@ func TestALimitForALargeFixedHeapGetsNoWarning(t *testing.T) {
 		if advice := runtimes.Overflowing(settings, nil, []string{"java", "-Xmx2g"}); (len(advice) > 0) != c.warned {
 			t.Errorf("%s: the advice is %v", name, advice)
 		}
+	}
+}
+
+func TestAHeapThatDecidesTheRequestSaysWhatASmallerHeapWouldSave(t *testing.T) {
+	evidence := uses100(nil)
+	evidence.Heap = &trial.Heap{Source: "-Xmx2g", Least: 2048 * mi, Fillable: true}
+	sizes := Size(having(scenarios.KeepLimit, 4000, 4000), evidence)
+	if why := sizes.Limit.Why(); !strings.HasSuffix(why, "; a heap of 250Mi would save 1798Mi") {
+		t.Errorf("the reason is %q", why)
+	}
+}
+
+func TestTheHeapOfDotNetCountsOnce(t *testing.T) {
+	heap, _ := runtimes.Program{Command: []string{"dotnet", "server.dll"}}.Heap("app")
+	evidence := uses100(nil)
+	evidence.Heap = &heap
+	// The heap is 75% of the limit, and has room for all that the container has used.
+	if limit := Size(having(scenarios.KeepLimit, 512, 512), evidence).Limit; limit.Amount != 134*mi {
+		t.Errorf("got %dMi: %s", limit.Amount/mi, limit.Why())
 	}
 }
