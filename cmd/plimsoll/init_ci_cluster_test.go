@@ -188,6 +188,38 @@ func TestInitWritesNoPipelineThatCannotGetPlimsoll(t *testing.T) {
 	}
 }
 
+func TestInitRefusesASourceThatOnlyThisMachineHas(t *testing.T) {
+	inServiceFolder(t)
+	home := t.TempDir()
+	t.Setenv("HOME", home)
+	for from, code := range map[string]int{home + "/p.tar.gz": 2, "../plimsoll": 2, "tools/p.tar.gz": 0} {
+		got := plimsoll(t, nil, "init", "--ci", "github", "--install-from", from, "api.yaml")
+		if got.Code != code || strings.Contains(got.Err, "runner does not have") != (code == 2) {
+			t.Errorf("%s: got the exit code %d and %s", from, got.Code, got.Err)
+		}
+	}
+}
+
+func TestAJobOnTheRunnerGetsItsSecretsAndPromisesNoImage(t *testing.T) {
+	inServiceFolder(t)
+	saveFile(t, "scenarios.yaml", `workload: {kind: local, containers: [{name: app, command: [./server]}]}
+traffic: {hits: [{name: main, path: /, headers: {Authorization: {env: API_TOKEN}}}]}
+scenarios: [{name: peak, kind: soak, rate: 50/s, for: auto}]
+slos: [errors < 1%]`)
+	got := initCI(t, "github", "--", "make", "build")
+	for _, part := range []string{"secrets.API_TOKEN", "--secret API_TOKEN", "|| github.event_name == 'push' ||"} {
+		if !strings.Contains(got.Out, part) {
+			t.Errorf("the pipeline lacks %q: %+v", part, got)
+		}
+	}
+	for build, code := range map[string]int{"-t $IMAGE .": 2, "-t .": 2, "-t web .": 0} {
+		got := initCI(t, strings.Fields("github -- docker build "+build)...)
+		if got.Code != code || strings.Contains(got.Err, "gets no $IMAGE") != (code == 2) {
+			t.Errorf("%s: got the exit code %d and %s", build, got.Code, got.Err)
+		}
+	}
+}
+
 func TestAnImageOnLocalhostNeedsAReasonToWork(t *testing.T) {
 	inServiceFolder(t)
 	saveFile(t, "pulls.yaml", strings.Replace(undeployedManifest, "api:1", "localhost:32000/api:1", 1))

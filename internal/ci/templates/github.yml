@@ -25,7 +25,7 @@ jobs:
 <%- if .NamesSecrets %>
     if: >- # no runner starts if a person labels Dependabot's update, because GitHub would send the secrets to it
       (github.event.pull_request.user.login != 'dependabot[bot]' || github.actor == 'dependabot[bot]')<% if or .NeedsSecrets (not .OnRunner) %> &&<% end %>
-      (github.event_name == 'pull_request' || (github.event_name == 'merge_group' && vars.PLIMSOLL_TEST_QUEUE == 'true'))<% only .NeedsSecrets %>
+      (github.event_name == 'pull_request' || <% if .OnRunner %>github.event_name == 'push' || <% end %>(github.event_name == 'merge_group' && vars.PLIMSOLL_TEST_QUEUE == 'true'))<% only .NeedsSecrets %>
       github.event_name != 'push'<% only (not (or .NeedsSecrets .OnRunner)) %>
 <%- else if not .OnRunner %>
     if: github.event_name != 'push'

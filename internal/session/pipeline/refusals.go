@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/url"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -54,6 +55,30 @@ func (p *planner) refuseImage() error {
 // lacksImage matches a build command that has to name its image, or from which a shell has dropped a variable.
 var lacksImage = regexp.MustCompile(`\b(docker|podman|nerdctl|buildah) +(image +|buildx +)?(build|push)\b|` +
 	`(IMAGE|IMG|TAG)=( |$)| ''( |$)`)
+
+// droppedTag matches a build command from which a shell has dropped the name of the image.
+var droppedTag = regexp.MustCompile(` (-t|--tag) +(\.|'')( |$)`)
+
+// refuseImageOnRunner returns an error if the build expects an image's name from a job that tests no manifests.
+func (p *planner) refuseImageOnRunner() error {
+	if !imageVariable.MatchString(p.job.Build) && !droppedTag.MatchString(p.job.Build) {
+		return nil
+	}
+	return fmt.Errorf("the build %q gets no $IMAGE from a job without manifests; give the manifests and "+
+		"--set-image CONTAINER=NAME, or write the image's name from %s into the command", p.job.Build, p.job.File)
+}
+
+// refuseSource returns an error if --install-from names a path that the job's runner does not have.
+func (p *planner) refuseSource() error {
+	from := p.InstallFrom
+	home, _ := os.UserHomeDir() // without a home, no path is known to be private
+	isPrivate := home != "" && strings.HasPrefix(from, home+"/")
+	if isPrivate || strings.HasPrefix(from, "../") || (p.job.IsCommitted() && isIgnored(from)) {
+		return fmt.Errorf("--install-from: the job's runner does not have %s; give a URL, or the path of a .tar.gz "+
+			"that you commit to this repository", from)
+	}
+	return nil
+}
 
 // localRegistry returns the beginning of an image's name if that means another registry on each machine, or else "".
 var localRegistry = regexp.MustCompile(`^(localhost|127(\.\d+){3}|\[::1\])(:\d+)?/`).FindString

@@ -70,7 +70,7 @@ func Write(ctx context.Context, o Options, c subject.Config, out io.Writer, say 
 	default:
 		err = fault.BadInput(p.planRunner())
 	}
-	if err != nil {
+	if err := cmp.Or(err, fault.BadInput(p.refuseSource())); err != nil {
 		return err
 	}
 	if !image.Released(c.Version) {
@@ -111,8 +111,9 @@ func (p *planner) planRunner() error {
 	}
 	p.job.Test = ci.Test{Mode: ci.Runner, File: filepath.ToSlash(file)}
 	p.job.Build = shellLine(p.Words)
-	s, _ := readScenario(file) // the job may get the file, or its variables, later
-	return cmp.Or(p.refuseReleaseFlags(p.Config), s.refuseRecordedValues())
+	s, _ := readScenario(file) // the job may get the file later
+	p.job.Secrets = s.variables
+	return cmp.Or(p.refuseReleaseFlags(p.Config), s.refuseRecordedValues(), p.refuseImageOnRunner())
 }
 
 // save writes the pipeline. It overwrites no other file than a pipeline of init.

@@ -14,6 +14,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
 	"github.com/plimsoll/plimsoll/internal/lists"
+	"github.com/plimsoll/plimsoll/internal/session/release"
 	"github.com/plimsoll/plimsoll/internal/store/savefile"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
@@ -29,7 +30,7 @@ var (
 	loadFlags = []string{"path", "rate", "slo", "max-duration"}
 	// clusterFlags fit only the user's own cluster, so a job in kind leaves them out.
 	clusterFlags = slices.Concat(PrometheusFlags, strings.Fields("image pod-template node-selector load-from "+
-		"load-namespace metrics kubelet-insecure-tls clone-volumes exec abort-when"))
+		"load-namespace metrics kubelet-insecure-tls clone-volumes exec abort-when rate-query request-histogram"))
 )
 
 // NamesFile reports whether the value of a saved flag is a path.
@@ -61,8 +62,8 @@ func (c Config) savedFlags(path string, withLoad bool) (words []string) {
 			o.Value = RelativeTo(path, o.Value)
 		case o.Name == "set-image": // the job tags the image with its commit
 			o.Value = deployed.WithoutTag(o.Value)
-		case o.Name == "prometheus-url":
-			o.Value = withoutUser(o.Value)
+		case o.Name == "prometheus-url" && o.Value != withoutUser(o.Value):
+			o.Value = "env:" + withoutSecret(o).Variable
 		case o.Name == "prometheus-header":
 			o.Value = nameOfHeader(o.Value)
 		}
@@ -92,6 +93,8 @@ func ReadSavedFlags(path string, words []string, inKind bool) (flags shell.Optio
 			o.Value = filepath.ToSlash(filepath.Join(filepath.Dir(path), value))
 		case name == "prometheus-header":
 			o.Value += ":"
+		case name == "prometheus-url" && strings.HasPrefix(value, "env:"):
+			o = shell.Option{Name: name, Variable: release.VariableName(name)}
 		}
 		flags = append(flags, withoutSecret(o))
 	}

@@ -24,7 +24,8 @@ func testWithFlags(t *testing.T) *Reader {
 	c.Release.Values = []string{"test.yaml"}
 	c.Release.Images = []string{"app=registry.test:5000/api:1.4"}
 	c.Typed = CommandLine{Command: "tune", Flags: typed("prometheus-header=X-Key: hunter22", "max-time=2h",
-		"prometheus-url=https://me:hunter22@metrics.test/", "token=hunter22", "set=db.password=hunter22")}
+		"prometheus-url=https://me:hunter22@metrics.test/", "token=hunter22", "set=db.password=hunter22",
+		"rate-query=sum(rate(hits[5m]))")}
 	header, err := ParseHeaderSource("api/Authorization=Bearer env:API_TOKEN")
 	if err != nil {
 		t.Fatal(err)
@@ -57,10 +58,14 @@ func TestANewFileHasTheArgumentsOfItsTestAndNoSecret(t *testing.T) {
 		"../db.yaml", "job/migrate", "Authorization=Bearer env:API_TOKEN", "../chart",
 		"--set=db.password=env:SET_DB_PASSWORD", "--set=replicas=2", "--values=../test.yaml",
 		"--set-image=app=registry.test:5000/api", "--prometheus-header=X-Key",
-		"--prometheus-url=https://metrics.test/",
+		"--prometheus-url=env:PROMETHEUS_URL", "--rate-query=sum(rate(hits[5m]))",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+	flags, err := ReadSavedFlags("api.plimsoll.yaml", file.CI.Flags, false)
+	if line := flags.String(); err != nil || !strings.Contains(line, "${PROMETHEUS_URL:?}") {
+		t.Errorf("the job gets %s: %v", line, err)
 	}
 }
 
