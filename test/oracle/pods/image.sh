@@ -43,7 +43,8 @@ add "${libraries[@]}"
 cp -a --parents test/oracle/services/fresh-dir.sh "$folder" "$root"
 case $service in tomcat-*) cp -a --parents test/oracle/services/tomcat* "$root" ;; esac # one start script calls the next
 if [ -d ".cache/oracle/$service" ]; then cp -a --parents ".cache/oracle/$service" "$root"; fi
-echo 'service:x:1000:1000::/tmp:/bin/sh' >"$root/etc/passwd"
+# A JVM whose user has no name shares no counters, so its heap is harder to read.
+if [ "$folder" != test/oracle/apps/tomcat ]; then echo 'service:x:1000:1000::/tmp:/bin/sh' >"$root/etc/passwd"; fi
 chmod -R a+rX "$root"
 chmod 1777 "$root/tmp"
 tar -C "$root" -cf "$2" .
