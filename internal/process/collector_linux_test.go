@@ -93,6 +93,20 @@ func TestLiveDataOfAJVMWhoseUserHasNoName(t *testing.T) {
 	}
 }
 
+// A serial collector that is not recognised gets a memory request for its whole heap, at four times the usage.
+func TestTheCollectorOfAJVMWithoutCounters(t *testing.T) {
+	classes := holder(t)
+	for collector, isLean := range map[string]bool{"Serial": true, "G1": false, "Parallel": false, "Z": false} {
+		t.Run(collector, func(t *testing.T) {
+			chosen := "-XX:+Use" + collector + "GC"
+			r := start(t, nil, "java", "-cp", classes, "-Xmx99m", "-XX:-UsePerfData", chosen, "Holder", "1")
+			if got := r.runtime(scenarios.GiB); got == nil || got.Heap == nil || got.Heap.Lean != isLean {
+				t.Errorf("the runtime is %+v", got)
+			}
+		})
+	}
+}
+
 func TestOnlyAMarkedJVMIsMadeToCollect(t *testing.T) {
 	r := start(t, optionsFor(runtimes.HeapChanges{Full: app}), "java", "-cp", holder(t), "-Xmx64m", "-XX:+StartAttachListener", "Holder", "1")
 	if r.runtime(0); r.collect() != nil {

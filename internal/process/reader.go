@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/prometheus/procfs"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/process/proc"
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/observer"
@@ -214,12 +216,28 @@ func (p *process) readJVM(seen *runtimes.Process, maps string) (starting bool) {
 		seen.Serial = c.texts["sun.gc.policy.name"] == "Copy:MSC"
 	} else if c.numbers != nil || !strings.Contains(maps, "/libjava.so") {
 		return true
+	} else {
+		seen.Serial, starting = collectorByThreads(p.dir)
 	}
-	if seen.Collected() {
+	if seen.Collected() && !starting {
 		socket := p.dir + "/root/tmp/.java_pid" + ownID(p.dir)
 		p.collector = newCollector(p.collectsEvery(), liveDataOfJVM(socket, path, p.heapPlaces))
 	}
-	return false
+	return starting
+}
+
+// collectorThread matches the names of the threads that each collector of HotSpot but the serial one starts with.
+var collectorThread = regexp.MustCompile(`^(GC Thread|G1 |ParGC|CMS |[XZ](Worker|Director|Driver)|Shenandoah)`)
+
+// collectorByThreads reports whether the JVM in this folder of /proc has the serial collector, or has not yet started
+// enough threads to tell. The "VM Thread" starts after those of the collector.
+// Java 8 names no thread, so it never counts as serial.
+func collectorByThreads(dir string) (isSerial, starting bool) {
+	const ofLauncher = 2
+	files, _ := filepath.Glob(dir + "/task/*/comm") // the pattern is valid
+	names := lists.Map(files, content)
+	isSerial = slices.Contains(names, "VM Thread\n") && !slices.ContainsFunc(names, collectorThread.MatchString)
+	return isSerial, len(names) <= ofLauncher
 }
 
 // ownID returns the ID that the process in this folder of /proc has in its own namespace.

@@ -30,10 +30,11 @@ type Process struct {
 	Kind Kind
 	// Limit is that of its container's memory; 0: none.
 	Limit scenarios.Bytes
-	// Arguments, Capacity and Serial, which is its collector, are from the counters of a HotSpot JVM; zero without them.
+	// Arguments and Capacity are from the counters of a HotSpot JVM, and are zero without those.
 	Arguments string
 	Capacity  scenarios.Bytes
-	Serial    bool
+	// Serial is true if a HotSpot JVM has the serial collector.
+	Serial bool
 	// Config is the runtimeconfig.json of .NET.
 	Config string
 	// HidesCommand is true if process.title of Node.js has overwritten options that are not known otherwise.
