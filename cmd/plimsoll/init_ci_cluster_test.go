@@ -207,7 +207,7 @@ traffic: {hits: [{name: main, path: /, headers: {Authorization: {env: API_TOKEN}
 scenarios: [{name: peak, kind: soak, rate: 50/s, for: auto}]
 slos: [errors < 1%]`)
 	got := initCI(t, "github", "--", "make", "build")
-	for _, part := range []string{"secrets.API_TOKEN", "--secret API_TOKEN", "|| github.event_name == 'push' ||"} {
+	for _, part := range []string{"secrets.API_TOKEN", ".yaml --secret API_TOKEN\n", "== 'push' || (github"} {
 		if !strings.Contains(got.Out, part) {
 			t.Errorf("the pipeline lacks %q: %+v", part, got)
 		}

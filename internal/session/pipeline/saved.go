@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -40,12 +39,14 @@ func readScenario(path string) (s scenario, _ error) {
 	}
 	s.exists = true
 	s.path = path
+	// The reader also looks for optional variables such as GOMEMLIMIT, but calls Unset only for those of the file.
+	var lookedUp string
 	s.File, err = scenarios.Read(path, text, scenarios.Environment{
 		Dir:   filepath.Dir(path),
-		Unset: func(scenarios.Problem) {},
+		Unset: func(scenarios.Problem) { s.variables = lists.AppendNew(s.variables, lookedUp) },
 		LookupEnv: func(name string) (string, bool) {
-			s.variables = lists.AppendNew(s.variables, name)
-			return os.LookupEnv(name)
+			lookedUp = name
+			return "", false
 		},
 		ReadFile: func(file string) ([]byte, error) {
 			s.files = lists.AppendNew(s.files, file)
