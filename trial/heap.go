@@ -23,8 +23,6 @@ type Heap struct {
 	Assumed bool `json:"assumed,omitempty"`
 	// NodeJS is true for the heap of Node.js.
 	NodeJS bool `json:"node_js,omitempty"`
-	// Yields is true if the runtime collects its garbage before the container runs out of memory, as .NET does.
-	Yields bool `json:"yields,omitempty"`
 	// Lean: the heap starts small, and grows only as far as its live data needs. A JVM's serial collector does so.
 	Lean bool `json:"lean,omitempty"`
 }

@@ -163,7 +163,7 @@ func TestATrialThatCouldNotBeJudgedLowersNoTarget(t *testing.T) {
 	}
 }
 
-// Alertmanager used a little less CPU when it was deployed, so its HPA did not add the last Pod of the plan.
+// A deployed Pod may use a little less CPU than in the test, and the HPA then never adds the last Pod.
 func TestATrialShowsWhetherThePeakNeedsAPodThatIsOnlyJustAdded(t *testing.T) {
 	s := app().limits(0, 0, 0, 0).hpa(trial.CPU, 80)
 	s.Workload.Replicas, s.HPAs[0].Current = new(2), 2

@@ -173,12 +173,8 @@ func (c container) smallerHeapText(limit int64) string {
 }
 
 // roomForFullHeap returns the lowest memory limit that has room for a full heap, for the memory outside the heap plus
-// headroom, and for program files and caches. It returns the zero value for a heap that garbage never fills at the cost
-// of other memory.
+// headroom, and for program files and caches.
 func (c container) roomForFullHeap(limitSoFar int64) need {
-	if c.Heap.Yields {
-		return need{}
-	}
 	configured, names := c.configured()
 	rest := c.besideHeap()*(1+c.headroom) + c.Files + configured
 	limit := c.limitWithRoomForHeap(0, rest)

@@ -45,13 +45,3 @@ func TestAHeapThatDecidesTheRequestSaysWhatASmallerHeapWouldSave(t *testing.T) {
 		t.Errorf("the reason is %q", why)
 	}
 }
-
-func TestTheHeapOfDotNetCountsOnce(t *testing.T) {
-	heap, _ := runtimes.Program{Command: []string{"dotnet", "server.dll"}}.Heap("app")
-	evidence := uses100(nil)
-	evidence.Heap = &heap
-	// The heap is 75% of the limit, and has room for all that the container has used.
-	if limit := Size(having(scenarios.KeepLimit, 512, 512), evidence).Limit; limit.Amount != 134*mi {
-		t.Errorf("got %dMi: %s", limit.Amount/mi, limit.Why())
-	}
-}

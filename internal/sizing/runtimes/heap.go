@@ -140,7 +140,7 @@ func (p Program) nodeHeap() (heap trial.Heap, known bool) {
 }
 
 // dotnetHeap reads the variables, whose numbers are hexadecimal.
-func (p Program) dotnetHeap() (heap trial.Heap, known bool) {
+func (p Program) dotnetHeap() (trial.Heap, bool) {
 	setting := func(name string) (text string, n uint64) {
 		text = cmp.Or(p.variable("DOTNET_"+name), p.variable("COMPlus_"+name))
 		if n, err := strconv.ParseUint(strings.TrimPrefix(strings.ToLower(text), "0x"), 16, 62); err == nil {
@@ -148,13 +148,11 @@ func (p Program) dotnetHeap() (heap trial.Heap, known bool) {
 		}
 		return text, 0
 	}
-	heap, known = trial.Heap{Source: "the default of .NET", Share: 0.75, Least: 20 * scenarios.MiB}, true
 	if text, bytes := setting("GCHeapHardLimit"); text != "" {
-		heap, known = fixed("GCHeapHardLimit="+text+" of .NET", float64(bytes))
-	} else if text, n := setting("GCHeapHardLimitPercent"); text != "" {
-		heap = trial.Heap{Source: "GCHeapHardLimitPercent=" + text + " of .NET", Share: float64(n) / 100}
-		known = n > 0 && n < 100
+		return fixed("GCHeapHardLimit="+text+" of .NET", float64(bytes))
 	}
-	heap.Yields = true
-	return heap, known
+	if text, n := setting("GCHeapHardLimitPercent"); text != "" {
+		return trial.Heap{Source: "GCHeapHardLimitPercent=" + text + " of .NET", Share: float64(n) / 100}, n > 0 && n < 100
+	}
+	return trial.Heap{Source: "the default of .NET", Share: 0.75, Least: 20 * scenarios.MiB}, true
 }
