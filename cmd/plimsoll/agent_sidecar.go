@@ -39,6 +39,6 @@ func (a *app) agentSidecarCommand() *cobra.Command {
 	c.Flags().StringVar(&relay, "relay", "{}", "relay connections and stall them once, as this `JSON` says")
 	c.Flags().BoolVar(&job, "job", false, "also write the first and the last sample of containers that end")
 	c.Flags().BoolVar(&first, "process-1", false, "read the container of process 1, outside a Pod")
-	c.Flags().IntVar(&await, "await", 0, "only wait until this `number` of sidecars with --job are ready")
+	c.Flags().IntVar(&await, "await", 0, "only wait until this `number` of sidecars with --job or --relay are ready")
 	return c
 }

@@ -24,6 +24,9 @@ func CountersSidecar(i int) string {
 	return countersSidecar + "-" + strconv.Itoa(i+1)
 }
 
+// CountersGate names the init container that holds the workload back until the sidecars are ready.
+const CountersGate = countersSidecar + "-ready"
+
 // IsCountersSidecar is true for those names. Such a container is no part of the workload.
 func IsCountersSidecar(name string) bool { return strings.HasPrefix(name, countersSidecar) }
 

@@ -77,6 +77,9 @@ func (s Sidecars) For(ctx context.Context, spec corev1.PodSpec, names []string, 
 	}
 	if len(set.Containers) > 0 {
 		s.addTasks(&set.Containers[0], ranges)
+		if len(s.Relay.Routes) > 0 {
+			set.Containers = append(set.Containers, gateAfter(set.Containers[0], 1))
+		}
 	}
 	return set, nil
 }
@@ -153,11 +156,16 @@ func (s Sidecars) Follow(ctx context.Context, pod observer.Pod, container string
 
 // ForJob makes sidecars read a Job to its end, and adds the init container that holds the Job back until they are ready.
 func ForJob(sidecars []corev1.Container) []corev1.Container {
-	all, gate := slices.Clone(sidecars), sidecars[0]
+	all := slices.Clone(sidecars)
 	for i := range all {
 		all[i].Args = append(slices.Clip(all[i].Args), "--job")
 	}
-	gate.Name, gate.RestartPolicy = gate.Name+"-ready", nil
-	gate.Args = append(slices.Clip(gate.Args), fmt.Sprintf("--await=%d", len(sidecars)))
-	return append(all, gate)
+	return append(all, gateAfter(sidecars[0], len(sidecars)))
+}
+
+// gateAfter returns an init container like the first sidecar, which ends when so many sidecars are ready.
+func gateAfter(first corev1.Container, sidecars int) corev1.Container {
+	first.Name, first.RestartPolicy = kubernetes.CountersGate, nil
+	first.Args = append(slices.Clip(first.Args), fmt.Sprintf("--await=%d", sidecars))
+	return first
 }

@@ -3,31 +3,23 @@ package sidecar
 import (
 	"context"
 	"encoding/json"
-	"os"
 	"slices"
 	"sync/atomic"
 	"time"
 
-	"github.com/prometheus/procfs"
-
-	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sleep"
 	"github.com/plimsoll/plimsoll/observer"
 	"github.com/plimsoll/plimsoll/observer/connections"
 )
 
-const (
-	// jobLook is how often a Job's cgroups are read. The runtime removes a cgroup moments after its container has ended.
-	jobLook = 20 * time.Millisecond
-	// watching is the process name by which a sidecar shows Await that it is ready.
-	watching = "plimsoll-ready"
-)
+// jobLook is how often a Job's cgroups are read. The runtime removes a cgroup moments after its container has ended.
+const jobLook = 20 * time.Millisecond
 
 // RunForJob is Run for containers that end. It also emits the first and the last sample of each.
 func RunForJob(ctx context.Context, containers []string, options Options, emit func(row []byte) error) error {
 	p := newPod("/proc", containers)
 	defer p.close()
-	if err := os.WriteFile("/proc/self/comm", []byte(watching), 0); err != nil {
+	if err := announce(); err != nil {
 		return err
 	}
 	began, written, before := time.Now(), -time.Second, make([]reading, len(containers))
@@ -62,23 +54,6 @@ func RunForJob(ctx context.Context, containers []string, options Options, emit f
 		written = r.Written
 	}
 	return nil
-}
-
-// Await returns once so many sidecars of this Pod watch. As an init container it keeps a short Job from ending before they have started.
-func Await(ctx context.Context, sidecars int) error {
-	for sleep.For(ctx, jobLook) {
-		processes, _ := procfs.AllProcs() // the next look may succeed
-		if lists.Count(processes, isWatching) >= sidecars {
-			return nil
-		}
-	}
-	return ctx.Err()
-}
-
-// isWatching reports whether the process is a sidecar that has begun to watch.
-func isWatching(p procfs.Proc) bool {
-	name, _ := p.Comm() // the process may have ended
-	return name == watching
 }
 
 // StopAfterJob is Stop for a Pod whose sidecars may have ended. It waits for the last samples of the containers that have ended.

@@ -44,6 +44,9 @@ func (p *pod) run(ctx context.Context, options Options, emit func(row []byte) er
 	var running *relay
 	if len(options.Relay.Routes) > 0 {
 		running = options.Relay.start(ctx, began)
+		if err := announce(); err != nil {
+			return err
+		}
 	}
 	var hosts atomic.Pointer[Hosts]
 	go lookUp(ctx, options.LookUp, &hosts)

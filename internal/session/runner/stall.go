@@ -12,8 +12,12 @@ import (
 
 // letRequestsWait changes the plan of a load with a stall, so that each request waits for as long as the trial may
 // last, and as many wait as a gateway would admit. A cap that the user has set on the traffic still holds.
+//
+// The requests are evenly spaced. At random, a short stall could meet far fewer than usual, and the policy adds the
+// margin for chance itself.
 func (t *activeTrial) letRequestsWait(plan *loadgen.Plan) {
 	traffic := &plan.Traffic
+	traffic.Arrivals = scenarios.Uniform
 	most := t.Goal.Tuning.PileUp.MaxInFlight * max(len(plan.Addresses), 1)
 	if traffic.MaxInFlight == scenarios.DefaultMaxInFlight || traffic.MaxInFlight > most {
 		traffic.MaxInFlight = most

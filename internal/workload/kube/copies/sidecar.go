@@ -192,7 +192,9 @@ func (k *Copy) SidecarsRefused(ctx context.Context) string {
 	with.SetGenerateName(k.manifest.GetName() + "-") // an earlier run may have left its copy
 	if made, err := k.Store().Create(ctx, with, deployed.IsCopy, meta.DryRunAll); err == nil {
 		t, _ := made.Template()
-		isNotNative := func(c core.Container) bool { return isCountersSidecar(c) && !kubernetes.IsSidecar(c) }
+		isNotNative := func(c core.Container) bool {
+			return isCountersSidecar(c) && c.Name != kubernetes.CountersGate && !kubernetes.IsSidecar(c)
+		}
 		if slices.ContainsFunc(t.Spec.InitContainers, isNotNative) {
 			return "this cluster has no native sidecars, which came with Kubernetes 1.29"
 		}
@@ -224,8 +226,9 @@ func sidecarTrouble(pods []*core.Pod) string {
 			waits := s.State.Waiting
 			switch {
 			case !kubernetes.IsCountersSidecar(s.Name) || p.DeletionTimestamp != nil || kubernetes.Disruption(p) != "":
-			case ended != nil && ended.ExitCode == 0 && p.Spec.RestartPolicy == core.RestartPolicyNever:
-				// The sidecar has let a Job begin.
+			case ended != nil && ended.ExitCode == 0 &&
+				(s.Name == kubernetes.CountersGate || p.Spec.RestartPolicy == core.RestartPolicyNever):
+				// The gate has let the workload begin, or a sidecar has ended with its Job.
 			case ended != nil:
 				lines := strings.Split(strings.TrimSpace(ended.Message), "\n")
 				last := lines[len(lines)-1]
