@@ -124,8 +124,8 @@ func (r *reader) finishTraffic(d *draft) {
 		t.GRPC.locate(r.env)
 	}
 	r.checkCommand(d)
-	r.finishUsers(t)
 	r.readAllData(t)
+	r.finishUsers(t)
 	r.finishHits(t)
 	r.finishAround(t)
 	r.finishLogin(t)

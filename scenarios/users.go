@@ -24,12 +24,23 @@ func usersValue(u *Users) value {
 	})
 }
 
-// finishUsers gives users to HTTP traffic that has neither users nor a log-in. Without them, a service might keep a
-// session for each request.
+// defaultUsers returns about 200 users, of whom each account of the log-in has the same number. l may be nil.
+func defaultUsers(l *Login) *Users {
+	const usual = 200
+	accounts := 1
+	if l != nil && l.Hit.Data != nil {
+		accounts = max(len(l.Hit.Data.Rows), 1)
+	}
+	return &Users{Count: min((usual+accounts-1)/accounts*accounts, MostUsers), HitsPerVisit: 20}
+}
+
+// finishUsers gives users to HTTP traffic that has neither users nor the session of a log-in. Without them, a service
+// might keep a session for each request.
 func (r *reader) finishUsers(t *Traffic) {
+	hasSession := t.Login != nil && len(t.Login.Save) == 0
 	switch {
-	case t.Users == nil && t.Login == nil && len(t.Command) == 0 && t.Protocol != GRPCP:
-		t.Users = &Users{Count: 200, HitsPerVisit: 20}
+	case t.Users == nil && !hasSession && len(t.Command) == 0 && t.Protocol != GRPCP:
+		t.Users = defaultUsers(t.Login)
 	case t.Users != nil && t.Login == nil && t.Users.HitsPerVisit == 1: // no cookie is ever sent back
 		t.Users = nil
 	case t.Users == nil:
