@@ -271,9 +271,14 @@ func (g leakJudge) watchOne(run, before podRun, container string, kind LeakKind)
 	return w
 }
 
-// leastLeak returns the slowest growth in an hour that counts as a leak: it takes the room within a day.
+// leastLeak returns the slowest growth in an hour that counts as a leak: it takes the room within a day. A high memory
+// limit hides no leak, and every command finds the same leak whatever limit it tests.
 func (g Goal) leastLeak(w watched) float64 {
-	least := max(w.room/forecastHorizon.Hours(), leakRules[w.Kind].leastPerHour)
+	room := w.room
+	if w.Kind.IsMemory() {
+		room = min(room, leakRules[w.Kind].room)
+	}
+	least := max(room/forecastHorizon.Hours(), leakRules[w.Kind].leastPerHour)
 	if w.UnreadHeap != "" {
 		least = max(least, leastBesideGarbage)
 	}

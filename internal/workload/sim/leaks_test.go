@@ -23,6 +23,14 @@ func checkAlone(t *testing.T, kind baseline.Kind, v version, within time.Duratio
 	return trials, baseline.Conclude(m.Goal, trials, nil)
 }
 
+func TestAHighMemoryLimitHidesNoLeak(t *testing.T) {
+	hasRoom := func(v *version) { v.goal.Before[0].MemoryLimit = 4 << 30 }
+	_, c := checkBeside(t, healthyVersion(t, hasRoom), healthyVersion(t, hasRoom, leaksBy(60, 0)), 1)
+	if !c.FailsBy(baseline.Growth) {
+		t.Errorf("%s: %s", c.Judgement, c.Why)
+	}
+}
+
 func TestEveryCommandGivesOneLeakTheSameSize(t *testing.T) {
 	random := rand.New(rand.NewPCG(165, 1))
 	for seed := range uint64(8) {
