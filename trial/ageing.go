@@ -47,13 +47,13 @@ type Aged struct {
 // WasAged reports whether the trial has measured replicas that were aged.
 func (o Observation) WasAged() bool { return o.Aged != nil && o.Aged.Discarded == "" }
 
-// WithAgeing returns the soak with an Ageing before it. It returns the soak unchanged if a dependency is shared, or if
-// the CPU limits leave no room for a higher rate. passed is the last trial that has passed at a scenario's own rate.
+// WithAgeing returns the soak with an Ageing before it. It returns the soak unchanged if a dependency may be shared.
+// passed is the last trial that has passed at a scenario's own rate.
 func (g Goal) WithAgeing(soak Step, passed Trial) Step {
-	if passed.Observation.Load == nil || passed.Observation.Load.Offered == 0 {
+	most := leakJudge{Goal: g}.mostSpeedup(passed)
+	if most < 2 || passed.Observation.Load == nil || passed.Observation.Load.Offered == 0 {
 		return soak
 	}
-	most := leakJudge{Goal: g}.mostSpeedup(passed)
 	fits := most
 	for _, c := range passed.Observation.Containers {
 		if limit := soak.Settings.Limit(Limit{c.Container, CPU}); atLeast(c.CPU, noticeableCores/MostSpeedup) {
@@ -61,11 +61,9 @@ func (g Goal) WithAgeing(soak Step, passed Trial) Step {
 			fits = min(fits, cmp.Or(float64(limit)/1000, max(1, 2*used))/used)
 		}
 	}
-	if fits >= 2 {
-		inFlight := max(2*int(passed.Observation.Load.MaxInFlight), leastInFlight*max(g.Replicas, 1))
-		rate := g.soakRate() * float64(int(min(WarmGain*fits, most)))
-		soak.Ageing = &Ageing{Rate: rate, Length: ageingLength, InFlight: inFlight}
-	}
+	inFlight := max(2*int(passed.Observation.Load.MaxInFlight), leastInFlight*max(g.Replicas, 1))
+	rate := g.soakRate() * float64(int(min(WarmGain*max(fits, 1), most)))
+	soak.Ageing = &Ageing{Rate: rate, Length: ageingLength, InFlight: inFlight}
 	return soak
 }
 
@@ -155,7 +153,7 @@ func (g Goal) SlowGrowth(soak Trial, container string) float64 {
 
 // takeStartOf copies the figures of the start from the observation in which the same replicas were started.
 func (o *Observation) takeStartOf(first Observation) {
-	o.Fresh, o.Startup, o.Applying = first.Fresh, first.Startup, first.Applying
+	o.Fresh, o.Startup, o.Startups, o.Applying = first.Fresh, first.Startup, first.Startups, first.Applying
 	for i, c := range o.Containers {
 		started, _ := lists.Find(first.Containers, func(f ContainerUse) bool {
 			return f.Container == c.Container && f.Replica == c.Replica

@@ -84,6 +84,9 @@ func (a Application) Goal() Goal {
 		g.Limits = append(g.Limits, QualifiedIn(w, w.Goal.Limits, func(l *Searched) *string { return &l.Container })...)
 		g.Heaps = append(g.Heaps, QualifiedIn(w, w.Goal.Heaps, func(h *Heap) *string { return &h.Container })...)
 		g.Startup = max(g.Startup, w.Goal.Startup)
+		if w.Goal.Tuning.Check.MaxSpeedup == 1 { // a faster load at the entry would reach that workload too
+			g.Tuning.Check.MaxSpeedup = 1
+		}
 	}
 	return g
 }
@@ -152,6 +155,15 @@ func (w Workload) Observation(o Observation) Observation {
 	for i, s := range o.Seconds {
 		if o.Seconds[i].Containers = nil; first >= 0 && first+len(o.Containers) <= len(s.Containers) {
 			o.Seconds[i].Containers = s.Containers[first : first+len(o.Containers)]
+		}
+	}
+	if o.WasAged() {
+		all := o.Aged.Growth
+		o.Aged = &Aged{Hits: o.Aged.Hits, Traffic: o.Aged.Traffic, Growth: map[string]float64{}}
+		for qualified, growth := range all {
+			if name, isOwn := w.own(qualified); isOwn {
+				o.Aged.Growth[name] = growth
+			}
 		}
 	}
 	if took, known := o.Startups[w.Name]; known {

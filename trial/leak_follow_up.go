@@ -288,7 +288,8 @@ func (g Goal) trialForPlace(runs []podRun, trials, before []Trial) (Step, bool) 
 	case leak.Language == Go:
 		step.DumpsGoroutines = true
 		step.Rate = max(step.Rate, min(run[0].Step.Rate, mostRateOfDump))
-		return step, run[0].Observation.Isolated != nil // only a copy in a cluster has a log that can be read
+		// Only a single copy in a cluster has a log that is read.
+		return step, run[0].Observation.Isolated != nil && g.Application == nil
 	}
 	return step, !run.isLeakTest() && len(step.CollectedHeaps) > 0
 }

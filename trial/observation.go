@@ -55,7 +55,8 @@ type Observation struct {
 	Stall *StallRun `json:"stall,omitempty"`
 	// Dependencies are absent unless a sidecar in a cluster has looked for them, as in the first trial of a search.
 	Dependencies *Dependencies `json:"dependencies,omitempty"`
-	// Isolated says whether the copy has talked only to Pods of the test. It is absent if no sidecar has looked.
+	// Isolated says whether the copy has talked only to Pods of the test.
+	// It is absent without a sidecar or a fence.
 	Isolated *bool `json:"isolated,omitempty"`
 	// Goroutines has the creators of goroutines by container, with the least memory that those goroutines take. It is
 	// absent unless the step dumps them.

@@ -90,7 +90,11 @@ func (a application) decide() trial.Step {
 			parts[i] = m.beside(a.Workloads[i], lead)
 		}
 	}
-	return a.Step(lead, parts)
+	step := a.Step(lead, parts)
+	if step.Settle != nil {
+		return withAgeing(a.goal, a.trials, step)
+	}
+	return step
 }
 
 // The stages of a search. Those of an application wait for each other.

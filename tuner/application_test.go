@@ -100,6 +100,19 @@ func TestOneSoakConfirmsAllWorkloads(t *testing.T) {
 	}
 }
 
+func TestAnApplicationThatSharesNothingIsAged(t *testing.T) {
+	for _, isolated := range []bool{true, false} {
+		s := newShop(t, 1, 3)
+		s.alter = func(_ trial.Step, o *trial.Observation) { o.Isolated = &isolated }
+		_, result := s.search(t)
+		for i, part := range result.Parts {
+			if !part.Verified || (part.Aged != nil) != isolated {
+				t.Errorf("isolated: %v; workload %d was aged by %+v: %s", isolated, i, part.Aged, part.Why)
+			}
+		}
+	}
+}
+
 func TestFewerWorkloadsChangeAfterAFailureWithoutACause(t *testing.T) {
 	s, silent := newShop(t, 1, 4), trial.Limit{Container: "s2/app", Resource: trial.Memory}
 	need := int64(s.service.Containers[2].Anon)

@@ -25,7 +25,7 @@ func (s *search) settling(step trial.Step) trial.Step {
 			step = s.goal.Shortened(step)
 		}
 	default:
-		step = s.withAgeing(step)
+		step = withAgeing(s.goal, s.trials, step)
 		most := max(s.timeToSettle(step), step.Lengths.Window)
 		if step.Purpose == trial.Room && s.soaks.last != nil { // it has to outlast the soak that it is to explain
 			step.Lengths = &trial.Lengths{Warmup: step.Lengths.Warmup, Window: min(max(step.Lengths.Window, s.soaks.last.Observation.Window.Round(time.Second)), most)}
@@ -36,11 +36,11 @@ func (s *search) settling(step trial.Step) trial.Step {
 	return step
 }
 
-// withAgeing returns the soak with a fast load before it, unless such a load has been of no use in this search.
-func (s *search) withAgeing(soak trial.Step) trial.Step {
+// withAgeing returns the soak with a fast load before it, unless such a load has been of no use in the trials so far.
+func withAgeing(goal trial.Goal, trials []trial.Trial, soak trial.Step) trial.Step {
 	var passed trial.Trial
 	var isolated *bool
-	for _, t := range s.trials {
+	for _, t := range trials {
 		if t.Observation.Aged != nil && !t.Observation.WasAged() {
 			return soak
 		}
@@ -49,11 +49,8 @@ func (s *search) withAgeing(soak trial.Step) trial.Step {
 		}
 		isolated = cmp.Or(t.Observation.Isolated, isolated)
 	}
-	if s.together {
-		return soak
-	}
 	passed.Observation.Isolated = isolated // a later trial that failed may have seen a shared dependency
-	return s.goal.WithAgeing(soak, passed)
+	return goal.WithAgeing(soak, passed)
 }
 
 // addKeptLimits spares a soak the wait for a level that no limit depends on. The request still does, unless the live

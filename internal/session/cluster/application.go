@@ -85,6 +85,8 @@ type application struct {
 	copies *copies.Application
 	// idle is what the Pods of each member received under the light load, in bytes a second; nil until that has run.
 	idle []float64
+	// hasShared is true once a copy has connected to a dependency without a copy, in any trial.
+	hasShared bool
 }
 
 // OpenApplication is Open for several files, of which the first is the entry's. of has all but the workloads.

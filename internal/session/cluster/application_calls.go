@@ -98,6 +98,7 @@ func (c *calls) add(from int, peer netip.AddrPort) error {
 		return nil
 	case len(host.Workloads) == 0:
 		record(trial.Call{To: cmp.Or(host.Name, address), Shared: true})
+		c.hasShared = c.hasShared || !copies.IsOfCluster(peer)
 	}
 	for _, to := range host.Workloads {
 		record(trial.Call{To: c.group[to].Name})

@@ -111,6 +111,8 @@ func (a *application) runUnderAlarms(ctx context.Context, step trial.Step) (tria
 		}
 	}
 	o.Calls = calls.seen
+	namesHost := func(b *tested) bool { return len(b.onCopy().boundary.Named) > 0 }
+	o.Isolated = new(!a.hasShared && !slices.ContainsFunc(a.members, namesHost))
 	o.Unreached = a.unreached(o)
 	return o, err
 }

@@ -68,7 +68,7 @@ func (t *copyTrials) RunTrial(ctx context.Context, step trial.Step) (trial.Obser
 		t.lookForOwnCalls(ctx)
 		t.peers.add(t.runner.Goal, step, o)
 	}
-	if err == nil && ctx.Err() == nil && t.counters.Peers() != nil {
+	if err == nil && ctx.Err() == nil && (t.counters.Peers() != nil || t.boundary.IsFenced()) {
 		o.Isolated = new(t.boundary.isIsolated())
 	}
 	if err == nil && step.DumpsGoroutines {

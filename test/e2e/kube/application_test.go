@@ -104,6 +104,23 @@ func TestApplicationFromKillToApply(t *testing.T) {
 	}
 }
 
+func TestAnApplicationThatSharesNothingIsAgedFirst(t *testing.T) {
+	tier.E2E(t)
+	s := newApplication(t, caller("cart", "")+caller("web", "-calls=http://cart/"))
+	file := strings.Replace(shopScenarios("web", s.ns), "warmup: 1s, for: 6s", "for: auto", 1)
+	s.writeAll(t, map[string]string{"web.plimsoll.yaml": strings.ReplaceAll(file, "60/s", "10/s")})
+	code, printed := s.run(t, s.asApplication("tune")...)
+	r := s.report(t, printed)
+	if code == 3 && tooBusy(r) {
+		tier.SkipBusy(t, r.Result.Why)
+	}
+	isYoung := func(part trial.Result) bool { return part.Aged == nil }
+	if code != 0 || slices.ContainsFunc(r.Result.Parts, isYoung) || !strings.Contains(printed, "was first aged by") {
+		t.Errorf("code %d\n%s", code, printed)
+	}
+	t.Log(printed)
+}
+
 func TestApplicationRefusals(t *testing.T) {
 	tier.E2E(t)
 	t.Parallel()

@@ -39,6 +39,11 @@ func (k *Copy) ReadDirectory(ctx context.Context, resolved map[string][]netip.Ad
 	return d, nil
 }
 
+// IsOfCluster reports whether a peer is no dependency, because any Pod of a cluster may connect to it.
+func IsOfCluster(peer netip.AddrPort) bool {
+	return peer.Addr().Unmap().IsLoopback() || peer.Port() == dnsPort || peer.Port() == istiodPort
+}
+
 // Outside returns those of a copy's peers that are no part of a test, each with the name that would accept it. A peer
 // without a port had a connection that has ended, and may have opened that connection itself. Such a peer counts only
 // if it is a Service, because a Service opens none.
@@ -48,9 +53,8 @@ func (d Directory) Outside(peers []netip.AddrPort) (all []allow.Dependency) {
 		service, isService := d.serviceAt(ip)
 		pod, isPod := d.podAt(ip)
 		isOwn := isOfTest(service.Labels) || isOfTest(pod.Labels) || d.isAgent(peer) || d.listener == ip.String()
-		isOfCluster := ip.IsLoopback() || peer.Port() == dnsPort || peer.Port() == istiodPort
 		hasPort := func(other netip.AddrPort) bool { return other.Addr().Unmap() == ip && other.Port() != 0 }
-		if isOwn || isOfCluster || (peer.Port() == 0 && (!isService || slices.ContainsFunc(peers, hasPort))) {
+		if isOwn || IsOfCluster(peer) || (peer.Port() == 0 && (!isService || slices.ContainsFunc(peers, hasPort))) {
 			continue
 		}
 		names := slices.DeleteFunc(slices.Sorted(maps.Keys(d.resolved)), func(name string) bool {
