@@ -85,6 +85,8 @@ type Runtime struct {
 	Saving *trial.LiveUse `json:",omitempty"`
 	// LastOptions are those in a JVM's _JAVA_OPTIONS that size its heap or choose its collector.
 	LastOptions string `json:",omitempty"`
+	// InHeap is the memory that a heap of .NET, Go or Node.js takes. It is 0 unless it was read for this sample.
+	InHeap scenarios.Bytes `json:",omitempty"`
 	// LiveData is what a JVM's heap held after the last of so many Collections.
 	LiveData    *scenarios.Bytes `json:",omitempty"`
 	Collections int              `json:",omitempty"`

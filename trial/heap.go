@@ -32,6 +32,9 @@ type Program struct {
 	Container string `json:"container"`
 	// Heap is absent if no process has a runtime with a known ceiling.
 	Heap *Heap `json:"heap,omitempty"`
+	// InHeap is the part of the container's peak of anonymous memory that lay in a heap of .NET, Go or Node.js.
+	// It is absent if that part is not known.
+	InHeap scenarios.Bytes `json:"in_heap_bytes,omitempty"`
 	// Cache is absent unless a process is a cache or a database. Its kind is "cache", or "unseen" if its size could not be read.
 	Cache *LiveUse `json:"cache,omitempty"`
 	// Saving is absent unless that cache has a known size, and saves itself to disk. Its kind is "saving".

@@ -35,6 +35,7 @@ func (s *search) newLimit(searched trial.Searched) limit {
 		if policy.StaysUnlimited(s.goal, l.facts) { // without a limit, a full heap is a share of the node
 			l.jvm, l.facts.Heap = jvm{unlimitedHeap: l.facts.Heap}, nil
 		}
+		l.facts.Rest = s.besideResidentHeap(l.Container)
 		l.collects = l.collects || s.needsLiveDataOfNode(l)
 	}
 	return l

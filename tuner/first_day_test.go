@@ -139,6 +139,28 @@ func TestTheDataInTheHeapOfNodeJSCountsOnce(t *testing.T) {
 	}
 }
 
+func TestTheResidentPartOfAHeapCountsOnceWithoutCollections(t *testing.T) {
+	s := newServiceOf(t, "qos: guaranteed, pile_up: {stall: 0s}")
+	s.app.NodeJS, s.app.ShowsHeap, s.app.Anon, s.app.BesideHeap, s.app.HeapShare = true, true, 40*mi, 150*mi, 0.6
+	// It holds 210Mi, of which 60Mi are in the heap. The other 150Mi and their headroom need 40% of the limit.
+	trials, result := s.tune(t, 1)
+	collects := func(t trial.Trial) bool { return len(t.Step.CollectedHeaps) > 0 }
+	if limit := result.Settings[0].MemoryLimit; limit < 450*mi || limit > 470*mi || slices.ContainsFunc(trials, collects) {
+		t.Errorf("got %v, by the trials %s: %s", limit, purposesOf(trials), result.Evidence[1].LimitReason)
+	}
+	if why := result.Evidence[1].LimitReason; !strings.Contains(why, "a heap of 150Mi would save") {
+		t.Error(why)
+	}
+}
+
+func TestAServiceIsAgedUnderATightCPULimitToo(t *testing.T) {
+	s := newServiceOf(t, "qos: guaranteed, pile_up: {stall: 0s}")
+	s.app.Usage = 400
+	if trials, result := s.tune(t, 1); result.Aged == nil || result.Settings[0].CPULimit >= 800 {
+		t.Errorf("got %+v, aged by %+v, by the trials %s", result.Settings[0], result.Aged, purposesOf(trials))
+	}
+}
+
 func TestTheLowestLimitIsStillSearched(t *testing.T) {
 	trials, result := newServiceOf(t, "memory_limit: lowest, pile_up: {stall: 0s}").tune(t, 1)
 	if result.Settings[0].MemoryLimit > 130*mi || !strings.Contains(purposesOf(trials), "probe") {

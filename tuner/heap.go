@@ -74,12 +74,27 @@ func (s *search) findHeap(l *limit) {
 	}
 }
 
-// needsLiveDataOfNode reports whether the heap of Node.js decides a memory limit. Unless its live data is read, all the
-// container's memory would count twice: as data in the heap, and as memory beside the heap.
+// besideResidentHeap returns the most that a container has held beside a heap whose resident part was read. Like the
+// level of its memory, the amount rises only in steps, because each new limit has to be confirmed again.
+func (s *search) besideResidentHeap(container string) (rest policy.Figure) {
+	for i := range s.trials {
+		t := &s.trials[i]
+		p, _ := programIn(*t, container)
+		held := heldOf(t, container) - float64(p.InHeap)
+		counts := t.Number >= s.firstPass.Number && t.Verdict.Judgement == trial.Pass && t.Step.Purpose != trial.Stalled
+		if counts && p.InHeap > 0 && policy.Outgrew(s.goal, trial.Memory, rest.Amount, held) {
+			rest = figureOf(t, held)
+		}
+	}
+	return rest
+}
+
+// needsLiveDataOfNode reports whether a heap of Node.js whose resident part is not known decides a memory limit. Unless
+// its live data is read, all the container's memory would count twice: as data in the heap, and as memory beside it.
 func (s *search) needsLiveDataOfNode(l limit) bool {
 	facts := l.facts
 	facts.Need = figureOf(s.firstPass, float64(l.high))
-	isNode := facts.Heap != nil && facts.Heap.NodeJS && s.goal.FillsHeaps && l.readIn > 0
+	isNode := facts.Heap != nil && facts.Heap.NodeJS && s.goal.FillsHeaps && l.readIn > 0 && facts.Rest.Amount == 0
 	return isNode && policy.SizeForTrials(s.goal, facts).Limit.Floors[0].Source == trial.FromHeap
 }
 

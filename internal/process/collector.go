@@ -55,9 +55,9 @@ func (c *collector) liveData() (_ *scenarios.Bytes, _ trial.UnreadHeap, count in
 	return c.live, c.cause, c.count
 }
 
-// newCollector returns a collector whose first collection is due after the time every.
+// newCollector returns a collector whose first collection is due so soon that the shortest trial has its result.
 func newCollector(every time.Duration, m measure) *collector {
-	return &collector{measure: m, every: every, due: time.Now().Add(every), cause: trial.RuntimeSilent}
+	return &collector{measure: m, every: every, due: time.Now().Add(inventoryEvery), cause: trial.RuntimeSilent}
 }
 
 // collectsEvery returns the time between two collections. A leak test judges no response time, and is short.

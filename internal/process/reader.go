@@ -40,6 +40,8 @@ type Reader struct {
 	known  map[[2]string]*process
 	looked time.Time
 	found  *observer.Runtime
+	// mapsRead is when the resident part of a heap was last read.
+	mapsRead time.Time
 	// nodes is nil until a process of Node.js is to be collected.
 	nodes *nodeGroup
 	// stocktaking is nil until a process has been read.
@@ -57,6 +59,8 @@ type process struct {
 	collector *collector
 	// inspector is nil unless it is such a Node.js. All of those share one collector.
 	inspector *inspector
+	// residentHeap is nil unless smaps shows the part of the memory that counts towards the ceiling of the heap.
+	residentHeap func([]mapping) int64
 	// language is "" if it is not known. isLeakTest is true if the process was started for a leak test.
 	language   string
 	isLeakTest bool
@@ -119,6 +123,10 @@ func (r *Reader) Read(pids []string, limit *scenarios.Bytes) *observer.Runtime {
 		if chosen.collector != nil {
 			r.found.LiveData, r.found.UnreadHeap, r.found.Collections = chosen.collector.liveData()
 		}
+		if chosen.residentHeap != nil && !chosen.isLeakTest && time.Since(r.mapsRead) >= inventoryEvery {
+			r.mapsRead = r.looked
+			r.found.InHeap = scenarios.Bytes(chosen.residentHeap(mappingsOf(chosen.dir)))
+		}
 		r.found.Inventory = r.stocktaking.take(all, pids)
 	}
 	return r.found
@@ -178,6 +186,7 @@ func (p *process) read(executable string, limit scenarios.Bytes) {
 	case strings.Contains(maps, "/libcoreclr.so"), strings.Contains(maps, "/memfd:doublemapper"): // a single file has only the second
 		seen.Kind, seen.Config = runtimes.DotNet, p.runtimeConfig(executable, seen.Command)
 		p.language = trial.DotNet
+		p.residentHeap = residentHeapOfDotNet
 	case nodeExecutable.MatchString(name) && !launcher.MatchString(content(p.dir+"/cmdline")):
 		command, known := nodeCommand(p.dir)
 		seen.Kind = runtimes.Node
@@ -185,11 +194,15 @@ func (p *process) read(executable string, limit scenarios.Bytes) {
 		unread = trial.OptionsDropped
 		seen.Command = command
 		seen.HidesCommand = !known
+		if seen.HasDefaultNodeHeap() { // any other ceiling leaves out the young generation, which looks the same
+			p.residentHeap = residentHeapAtOwnAddresses
+		}
 		if seen.Collected() {
 			p.inspector = &inspector{dir: p.dir, samples: p.isLeakTest}
 		}
 	case seen.Env["GOGC"] == "off":
 		seen.Kind = runtimes.Go
+		p.residentHeap = residentHeapAtOwnAddresses
 	case strings.HasPrefix(name, "python"), strings.Contains(maps, "/libpython"):
 		p.language = "Python"
 	case strings.HasPrefix(name, "ruby"), strings.Contains(maps, "/libruby"):

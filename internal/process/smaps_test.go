@@ -2,6 +2,7 @@ package process
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 )
 
@@ -25,6 +26,11 @@ func FuzzUntouchedHeap(f *testing.F) {
 	f.Fuzz(func(t *testing.T, smaps string) {
 		if got := untouchedHeap(smaps, 768<<20, 500<<20); got < 0 {
 			t.Errorf("%d bytes", got)
+		}
+		for _, resident := range []func([]mapping) int64{residentHeapOfDotNet, residentHeapAtOwnAddresses} {
+			if got := resident(mappingsIn(strings.NewReader(smaps))); got < 0 {
+				t.Errorf("%d bytes are resident", got)
+			}
 		}
 	})
 }

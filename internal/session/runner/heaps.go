@@ -8,6 +8,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload"
 	"github.com/plimsoll/plimsoll/observer"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
@@ -64,9 +65,27 @@ func programs(step trial.Step, series []observer.Series, started bool, earlier r
 			continue
 		}
 		read := sample.Runtime
-		all = append(all, trial.Program{Container: s.Container, Heap: now.Heap, Cache: read.Cache, Saving: read.Saving})
+		all = append(all, trial.Program{
+			Container: s.Container, Heap: now.Heap, InHeap: peakInHeap(s), Cache: read.Cache, Saving: read.Saving,
+		})
 	}
 	return all
+}
+
+// peakInHeap returns how much of the peak of anonymous memory may be put down to the heap. The rest of the peak is at
+// least what any sample had beside the heap.
+func peakInHeap(s observer.Series) scenarios.Bytes {
+	var peak, inHeap, beside scenarios.Bytes
+	for _, sample := range s.Samples {
+		if sample.Anon == nil {
+			continue
+		}
+		peak = max(peak, *sample.Anon)
+		if r := sample.Runtime; r != nil && r.InHeap > 0 {
+			inHeap, beside = max(inHeap, r.InHeap), max(beside, *sample.Anon-r.InHeap)
+		}
+	}
+	return min(inHeap, peak-beside)
 }
 
 // lastRead is the newest sample with a heap, or else with a cache, or else with a runtime.

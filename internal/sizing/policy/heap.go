@@ -167,7 +167,11 @@ func (c container) heapForLiveData() float64 {
 // smallerHeapText returns words such as "; a heap of 64Mi would save 192Mi", for a request that has to cover the full
 // heap under this limit. It returns "" unless the heap is clearly larger than its data needs.
 func (c container) smallerHeapText(limit int64) string {
-	enough := float64(c.roundUp(cmp.Or(c.heapForLiveData(), heapPerLiveData*c.testedMemory().Amount)))
+	data := c.testedMemory().Amount
+	if data > c.Rest.Amount {
+		data -= c.Rest.Amount
+	}
+	enough := float64(c.roundUp(cmp.Or(c.heapForLiveData(), heapPerLiveData*data)))
 	heap := c.Ceiling(limit)
 	return when(heap > ClearlyMore*enough, "; a heap of "+c.text(enough)+" would save "+c.text(heap-enough))
 }

@@ -139,6 +139,12 @@ func (p Program) nodeHeap() (heap trial.Heap, known bool) {
 	return heap, known
 }
 
+// HasDefaultNodeHeap reports whether no option of Node.js sets the size of the heap.
+func (p Program) HasDefaultNodeHeap() bool {
+	heap, _ := p.nodeHeap()
+	return heap.Source == nodeDefault
+}
+
 // dotnetHeap reads the variables, whose numbers are hexadecimal.
 func (p Program) dotnetHeap() (trial.Heap, bool) {
 	setting := func(name string) (text string, n uint64) {

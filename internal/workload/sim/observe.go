@@ -44,6 +44,9 @@ func (t *trialRun) run() trial.Observation {
 				Fillable: !c.NodeJS, NodeJS: c.NodeJS, Lean: c.Garbage == 0,
 			}})
 		}
+		if c.ShowsHeap {
+			o.Programs[len(o.Programs)-1].InHeap = c.Anon + c.Anon/2
+		}
 	}
 	t.starting = t.startup(&o)
 	t.took = t.starting

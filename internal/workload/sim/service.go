@@ -81,6 +81,8 @@ type Container struct {
 	Garbage scenarios.Bytes
 	// NodeJS makes that heap one of Node.js, which can't be filled at the start.
 	NodeJS bool
+	// ShowsHeap makes the trials tell the resident part of that heap, as with .NET or the default of Node.js.
+	ShowsHeap bool
 	// Unread hides its processes, as metrics from a kubelet do.
 	Unread bool
 	// SmallHeapShare replaces HeapShare under a small limit, as trial.Heap says; 0: nothing does.
