@@ -30,8 +30,9 @@ type Remarks struct {
 // ReadRequestCost reads from Prometheus what a request costs in production, for CompareRequestCost. It must be called
 // before the first trial, because with --live the load of a trial becomes part of the history.
 //
-// If the cost can't be read, the run goes on, and the remarks say why. An error is returned only for flags that are
-// wrong or missing, as they are if Prometheus holds several clusters.
+// If Prometheus has no such cost, the run goes on, and the remarks say why. An error is returned for flags that are
+// wrong or missing, as they are if Prometheus holds several clusters, and if a Prometheus that the user has named
+// gives no answer.
 func (c *Collector) ReadRequestCost(ctx context.Context, command runlog.Command, isSearch bool) (Remarks, error) {
 	source := c.source
 	canCompare := source.HasPrometheus() && !source.Ignored
@@ -63,7 +64,7 @@ func (c *Collector) ReadRequestCost(ctx context.Context, command runlog.Command,
 }
 
 // explainUnreadCost turns the error of reading the cost of a request into a note or a warning. It returns the error
-// itself if the user has to correct a flag.
+// itself if the user has to correct a flag, or has asked for a comparison that has failed.
 func (c *Collector) explainUnreadCost(err error, isSearch bool) (Remarks, error) {
 	// Without a metric of the requests, a search can still use the history of CPU and memory.
 	hasOnlyUsage := errors.Is(err, production.ErrNoSource) && isSearch && c.source.Metrics.Histogram == ""
@@ -74,8 +75,11 @@ func (c *Collector) explainUnreadCost(err error, isSearch bool) (Remarks, error)
 	if fault.KindOf(err) == fault.Input {
 		return Remarks{}, err
 	}
-	warning := "not compared with production: " + err.Error() + "; correct that, or pass --ignore-production"
-	return Remarks{Warnings: []string{warning}}, nil
+	unread := fmt.Errorf("not compared with production: %w; correct that, or pass --ignore-production", err)
+	if errors.Is(err, production.ErrNoSource) && c.source.Metrics.Histogram == "" {
+		return Remarks{Warnings: []string{unread.Error()}}, nil
+	}
+	return Remarks{}, unread
 }
 
 // warnOfLightLoad returns a warning if "tune" or "check" sends clearly fewer requests than production has had at its
