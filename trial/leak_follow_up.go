@@ -69,8 +69,8 @@ func (g leakJudge) followUp(runs []podRun, before []Trial) (Step, bool) {
 	case !run.isLeakTest():
 		step := g.leakTrialAt(g.speedupAfter(run, lasts), run[0])
 		isDue := isOpen || isSuspect || g.isFaster(step) || g.hasUnreadHeap(run[0])
-		if !g.MayGoOn(g.Tuning.Confirm) { // the user has chosen the length of the test, so only clear growth adds to it
-			isDue = has(watched.isClearInShortSoak)
+		if !g.MayGoOn(g.Tuning.Confirm) { // the user has chosen the length of the test, so only growth adds to it
+			isDue = has(func(w watched) bool { return w.Trend == Unclear && w.took >= leastWritten })
 		}
 		return step, isDue && !run.wasKilled()
 	case latest[0].ranOut:
@@ -96,11 +96,6 @@ func (g leakJudge) followUp(runs []podRun, before []Trial) (Step, bool) {
 	}
 	step, goesOn = g.nextOfExperiment(run, lasts)
 	return step, goesOn && (isOpen || (hasRested && len(g.beforeRepeat(run)) == len(run)))
-}
-
-// isClearInShortSoak reports whether growth has lasted for too long, or runs out too soon, to be taken for a warm-up.
-func (w watched) isClearInShortSoak() bool {
-	return w.isFastEnough() && (w.took >= leastLife || (w.took >= leastWritten && w.RunsOutSoon()))
 }
 
 // needsMoreHits reports whether the run has had neither an hour's traffic nor longestBurst.

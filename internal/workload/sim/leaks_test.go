@@ -23,6 +23,21 @@ func checkAlone(t *testing.T, kind baseline.Kind, v version, within time.Duratio
 	return trials, baseline.Conclude(m.Goal, trials, nil)
 }
 
+func TestGrowthInAShortSoakOfAFixedLengthIsFollowedUp(t *testing.T) {
+	isShort := func(v *version) {
+		soak := &v.goal.Scenarios[len(v.goal.Scenarios)-1]
+		soak.AutoLength, soak.Warmup = false, 0
+		soak.Stages[0].For = time.Minute
+		v.goal.Release = nil
+	}
+	for perHour, want := range map[float64]trial.Judgement{0: trial.Pass, 200: trial.Fail} {
+		trials, c := checkAlone(t, baseline.Repeated{}, healthyVersion(t, isShort, leaksBy(perHour, 0)), time.Hour)
+		if _, followUp := baseline.SplitOffLeakTest(trials); c.Judgement != want || (len(followUp) > 0) != (perHour > 0) {
+			t.Errorf("%.0fMi an hour: %s after %d more trials: %s", perHour, c.Judgement, len(followUp), c.Why)
+		}
+	}
+}
+
 func TestAHighMemoryLimitHidesNoLeak(t *testing.T) {
 	hasRoom := func(v *version) { v.goal.Before[0].MemoryLimit = 4 << 30 }
 	_, c := checkBeside(t, healthyVersion(t, hasRoom), healthyVersion(t, hasRoom, leaksBy(60, 0)), 1)
