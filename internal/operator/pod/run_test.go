@@ -158,9 +158,11 @@ func TestGateFailsAVersionWhoseLivePodCrashes(t *testing.T) {
 }
 
 func TestWarningsReachTheStatus(t *testing.T) {
+	acceptedLeak := simulated("40Mi", "40Mi, memory_leak_per_hit: 16Ki", "512Mi", "64Gi") +
+		"\ncheck: {accepted_growth: 10Gi}"
 	for want, file := range map[string]string{
 		"assumed the rate": simulated("traffic: {", "traffic: {assumed: [rate], "),
-		"look for a leak":  simulated("40Mi", "40Mi, memory_leak_per_hit: 16Ki", "512Mi", "64Gi"),
+		"look for a leak":  acceptedLeak,
 		"scenarios.yaml:6": simulated("/work", "'/work?q={{.q}}', data: rows.csv"),
 	} {
 		if r := (realRun{file: file}).expect(t, api.Passed, "status.warnings"); !strings.Contains(strings.Join(r.Warnings, " "), want) {
