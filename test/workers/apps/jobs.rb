@@ -1,5 +1,5 @@
 # A Sidekiq worker. Every 25th job is slow, so that jobs end in another order than they began.
-require "digest"
+require "digest/sha2" # loaded on first use, the class is not safe among threads
 
 $stdout.sync = true
 Redis.silence_deprecations = true if defined?(Redis.silence_deprecations)
