@@ -246,7 +246,8 @@ func trafficFields(d *draft) []field {
 		{key: "users", value: optional(&t.Users, usersValue),
 			doc: "[Simulated users](load.md#sessions-and-cookies) that keep cookies. " +
 				"Not available with gRPC or `traffic.command`. " +
-				"Default, unless a log-in gives a session: 200 users or one for each account, with 20 requests per visit."},
+				"Default, unless a log-in gives a session: 200 users or one for each account, " +
+				"with 20 requests per visit."},
 		{key: "setup", value: list(&t.Setup, 1, aroundValue), doc: "Unmeasured requests, sent once and in order before each load test, for example to create test data."},
 		{key: "teardown", value: list(&t.Teardown, 1, aroundValue), doc: "Unmeasured requests, sent once and in order after each load test."},
 		{key: "command", value: list(&t.Command, 1, func(s *string) value { return scalar(s, anyText()) }),

@@ -145,7 +145,8 @@ func TestTheResidentPartOfAHeapCountsOnceWithoutCollections(t *testing.T) {
 	// It holds 210Mi, of which 60Mi are in the heap. The other 150Mi and their headroom need 40% of the limit.
 	trials, result := s.tune(t, 1)
 	collects := func(t trial.Trial) bool { return len(t.Step.CollectedHeaps) > 0 }
-	if limit := result.Settings[0].MemoryLimit; limit < 450*mi || limit > 470*mi || slices.ContainsFunc(trials, collects) {
+	limit := result.Settings[0].MemoryLimit
+	if limit < 450*mi || limit > 470*mi || slices.ContainsFunc(trials, collects) {
 		t.Errorf("got %v, by the trials %s: %s", limit, purposesOf(trials), result.Evidence[1].LimitReason)
 	}
 	if why := result.Evidence[1].LimitReason; !strings.Contains(why, "a heap of 150Mi would save") {

@@ -32,7 +32,8 @@ func TestGrowthInAShortSoakOfAFixedLengthIsFollowedUp(t *testing.T) {
 	}
 	for perHour, want := range map[float64]trial.Judgement{0: trial.Pass, 200: trial.Fail} {
 		trials, c := checkAlone(t, baseline.Repeated{}, healthyVersion(t, isShort, leaksBy(perHour, 0)), time.Hour)
-		if _, followUp := baseline.SplitOffLeakTest(trials); c.Judgement != want || (len(followUp) > 0) != (perHour > 0) {
+		_, followUp := baseline.SplitOffLeakTest(trials)
+		if c.Judgement != want || (len(followUp) > 0) != (perHour > 0) {
 			t.Errorf("%.0fMi an hour: %s after %d more trials: %s", perHour, c.Judgement, len(followUp), c.Why)
 		}
 	}
