@@ -272,7 +272,7 @@ func (g leakJudge) watchOne(run, before podRun, container string, kind LeakKind)
 }
 
 // leastLeak returns the slowest growth in an hour that counts as a leak: it takes the room within a day. A high memory
-// limit hides no leak, and every command finds the same leak whatever limit it tests.
+// limit must not hide a leak, so the room below it counts only up to the room of leakRules.
 func (g Goal) leastLeak(w watched) float64 {
 	room := w.room
 	if w.Kind.IsMemory() {
