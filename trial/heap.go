@@ -23,6 +23,10 @@ type Heap struct {
 	Assumed bool `json:"assumed,omitempty"`
 	// NodeJS is true for the heap of Node.js.
 	NodeJS bool `json:"node_js,omitempty"`
+	// OldOnly is true if the ceiling is that of the old generation of Node.js. Young is the size of its young
+	// generation, if an option sets that size.
+	OldOnly bool            `json:"old_generation_only,omitempty"`
+	Young   scenarios.Bytes `json:"young_generation_bytes,omitempty"`
 	// Lean: the heap starts small, and grows only as far as its live data needs. A JVM's serial collector does so.
 	Lean bool `json:"lean,omitempty"`
 }
@@ -32,9 +36,6 @@ type Program struct {
 	Container string `json:"container"`
 	// Heap is absent if no process has a runtime with a known ceiling.
 	Heap *Heap `json:"heap,omitempty"`
-	// InHeap is the part of the container's peak of anonymous memory that lay in a heap of .NET, Go or Node.js.
-	// It is absent if that part is not known.
-	InHeap scenarios.Bytes `json:"in_heap_bytes,omitempty"`
 	// Cache is absent unless a process is a cache or a database. Its kind is "cache", or "unseen" if its size could not be read.
 	Cache *LiveUse `json:"cache,omitempty"`
 	// Saving is absent unless that cache has a known size, and saves itself to disk. Its kind is "saving".
@@ -61,6 +62,21 @@ func (h Heap) Ceiling(limit scenarios.Bytes) scenarios.Bytes {
 		ceiling = min(ceiling, h.Most)
 	}
 	return ceiling
+}
+
+// Bookkeeping is the most that the collector of a JVM keeps beside its heap, as a share of the heap. G1 takes about 4%.
+const Bookkeeping = 0.05
+
+// BeyondCeiling returns the memory that a full heap takes in addition to its ceiling: the tables of a JVM's collector,
+// or the young generation of Node.js.
+func (h Heap) BeyondCeiling(limit scenarios.Bytes) scenarios.Bytes {
+	switch {
+	case h.Fillable:
+		return scenarios.Bytes(Bookkeeping * float64(h.Ceiling(limit)))
+	case h.OldOnly && h.Young == 0:
+		return Heap{Share: 3.0 / 32, Least: 6 * scenarios.MiB, Most: 192 * scenarios.MiB}.Ceiling(limit)
+	}
+	return h.Young
 }
 
 // HeapOf a container; known is false if nothing says how large it may grow.

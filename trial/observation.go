@@ -262,8 +262,10 @@ type ContainerUse struct {
 	AnonPeak   *scenarios.Bytes `json:"anon_peak_bytes"`
 	FilePeak   *scenarios.Bytes `json:"file_peak_bytes"`
 	MappedFile *scenarios.Bytes `json:"mapped_file_max_bytes"`
-	// MappedBeside is the same of another replica on this node, under test or not. The kernel charges the pages of a file to the one that
-	// reads them first. Only in a cluster.
+	// InHeap is the part of the peak of anonymous memory that lay in a heap. It is absent if that part is not known.
+	InHeap scenarios.Bytes `json:"in_heap_bytes,omitempty"`
+	// MappedBeside is the MappedFile of another replica on this node, under test or not. The kernel charges the pages
+	// of a file to the replica that reads them first. Only in a cluster.
 	MappedBeside *scenarios.Bytes `json:"mapped_file_beside_bytes,omitempty"`
 	// Shared is what its memory would grow by if each forked process had its own copy of the pages that they share. Absent: not known.
 	Shared *scenarios.Bytes `json:"shared_by_forks_bytes,omitempty"`

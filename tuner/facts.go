@@ -35,8 +35,7 @@ func (s *search) newLimit(searched trial.Searched) limit {
 		if policy.StaysUnlimited(s.goal, l.facts) { // without a limit, a full heap is a share of the node
 			l.jvm, l.facts.Heap = jvm{unlimitedHeap: l.facts.Heap}, nil
 		}
-		l.facts.Rest = s.besideResidentHeap(l.Container)
-		l.collects = l.collects || s.needsLiveDataOfNode(l)
+		l.facts = s.withResidentHeap(l.facts)
 	}
 	return l
 }
@@ -184,17 +183,18 @@ func workingSetOf(t *trial.Trial, container string) float64 {
 
 // heldOf is the memory that a container can't give back: its mapped files, and all that is not page cache. The kernel's high-water mark
 // adds the start, and peaks between two samples. Without such figures it is the working set.
-func heldOf(t *trial.Trial, container string) float64 {
-	return mostOf(t, container, func(c trial.ContainerUse) float64 {
-		if c.AnonPeak == nil || c.MappedFile == nil {
-			return known(c.WorkingSet)
-		}
-		held := *c.AnonPeak
-		if c.MemoryPeak != nil && c.FilePeak != nil {
-			held = max(held, *c.MemoryPeak-*c.FilePeak)
-		}
-		return float64(held + *c.MappedFile)
-	})
+func heldOf(t *trial.Trial, container string) float64 { return mostOf(t, container, heldBy) }
+
+// heldBy returns the most memory that one replica could not have given back.
+func heldBy(c trial.ContainerUse) float64 {
+	if c.AnonPeak == nil || c.MappedFile == nil {
+		return known(c.WorkingSet)
+	}
+	held := *c.AnonPeak
+	if c.MemoryPeak != nil && c.FilePeak != nil {
+		held = max(held, *c.MemoryPeak-*c.FilePeak)
+	}
+	return float64(held + *c.MappedFile)
 }
 
 // mappedInCluster is 0 if the trial was local.

@@ -129,19 +129,19 @@ func TestTheDataInTheHeapOfAnUnreadJVMCountsOnce(t *testing.T) {
 	}
 }
 
-func TestTheDataInTheHeapOfNodeJSCountsOnce(t *testing.T) {
+func TestALimitHasRoomForTheYoungGenerationOfNodeJS(t *testing.T) {
 	s := newServiceOf(t, "qos: guaranteed, pile_up: {stall: 0s}")
-	s.app.NodeJS, s.app.Anon, s.app.BesideHeap, s.app.HeapShare = true, 40*mi, 100*mi, 0.5
-	// It holds 160Mi, of which 40Mi are live data. The other 120Mi and their headroom need half of the limit.
+	s.app.NodeJS, s.app.OldOnly, s.app.Anon, s.app.BesideHeap, s.app.HeapShare = true, true, 40*mi, 100*mi, 0.5
+	// It holds 100Mi beside the heap, and the young generation may take 23Mi. With headroom, both need half of the limit.
 	trials, result := s.tune(t, 1)
-	if limit := result.Settings[0].MemoryLimit; limit < 280*mi || limit > 300*mi {
+	if limit := result.Settings[0].MemoryLimit; limit < 290*mi || limit > 310*mi {
 		t.Errorf("got %v, by the trials %s: %s", limit, purposesOf(trials), result.Evidence[1].LimitReason)
 	}
 }
 
 func TestTheResidentPartOfAHeapCountsOnceWithoutCollections(t *testing.T) {
 	s := newServiceOf(t, "qos: guaranteed, pile_up: {stall: 0s}")
-	s.app.NodeJS, s.app.ShowsHeap, s.app.Anon, s.app.BesideHeap, s.app.HeapShare = true, true, 40*mi, 150*mi, 0.6
+	s.app.NodeJS, s.app.Anon, s.app.BesideHeap, s.app.HeapShare = true, 40*mi, 150*mi, 0.6
 	// It holds 210Mi, of which 60Mi are in the heap. The other 150Mi and their headroom need 40% of the limit.
 	trials, result := s.tune(t, 1)
 	collects := func(t trial.Trial) bool { return len(t.Step.CollectedHeaps) > 0 }

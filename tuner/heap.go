@@ -6,15 +6,12 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/policy"
+	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-const (
-	// bookkeeping is the most that a collector keeps beside its heap, as a share of the heap. G1 takes about 4%.
-	bookkeeping = 0.05
-	// nearlyFull is the share of a heap from which memory may have stopped growing only because the heap can't.
-	nearlyFull = 0.9
-)
+// nearlyFull is the share of a heap from which memory may have stopped growing only because the heap can't.
+const nearlyFull = 0.9
 
 // jvm is what trials can do with the heap of a container. A JVM's limit is not searched: a trial with a full heap and full collections
 // shows its live data and what it holds beside the heap, and the policy computes the limit.
@@ -74,28 +71,32 @@ func (s *search) findHeap(l *limit) {
 	}
 }
 
-// besideResidentHeap returns the most that a container has held beside a heap whose resident part was read. Like the
-// level of its memory, the amount rises only in steps, because each new limit has to be confirmed again.
-func (s *search) besideResidentHeap(container string) (rest policy.Figure) {
+// withResidentHeap returns the facts with the most that the container has held beside a heap whose resident part was
+// read. Like the level of the memory, the amount rises only in steps, because each new limit has to be confirmed again.
+func (s *search) withResidentHeap(facts policy.Evidence) policy.Evidence {
+	var rest policy.Figure
 	for i := range s.trials {
 		t := &s.trials[i]
-		p, _ := programIn(*t, container)
-		held := heldOf(t, container) - float64(p.InHeap)
+		held := mostOf(t, facts.Container, func(c trial.ContainerUse) float64 {
+			if c.InHeap == 0 {
+				return 0
+			}
+			return max(heldBy(c)-float64(c.InHeap), 1)
+		})
 		counts := t.Number >= s.firstPass.Number && t.Verdict.Judgement == trial.Pass && t.Step.Purpose != trial.Stalled
-		if counts && p.InHeap > 0 && policy.Outgrew(s.goal, trial.Memory, rest.Amount, held) {
+		if counts && held > 0 && policy.Outgrew(s.goal, trial.Memory, rest.Amount, held) {
 			rest = figureOf(t, held)
 		}
 	}
-	return rest
-}
-
-// needsLiveDataOfNode reports whether a heap of Node.js whose resident part is not known decides a memory limit. Unless
-// its live data is read, all the container's memory would count twice: as data in the heap, and as memory beside it.
-func (s *search) needsLiveDataOfNode(l limit) bool {
-	facts := l.facts
-	facts.Need = figureOf(s.firstPass, float64(l.high))
-	isNode := facts.Heap != nil && facts.Heap.NodeJS && s.goal.FillsHeaps && l.readIn > 0 && facts.Rest.Amount == 0
-	return isNode && policy.SizeForTrials(s.goal, facts).Limit.Floors[0].Source == trial.FromHeap
+	if facts.Heap == nil || rest.Amount == 0 {
+		return facts
+	}
+	facts.Rest, facts.BesideResident = rest, rest.Amount
+	first := facts
+	first.Need = figureOf(s.firstPass, heldOf(s.firstPass, facts.Container))
+	limit := policy.SizeForTrials(s.goal, first).Limit.Amount
+	facts.Rest.Amount += float64(facts.Heap.BeyondCeiling(scenarios.Bytes(limit)))
+	return facts
 }
 
 // staysLean reports whether a JVM keeps its heap small under the limit that it would get if a higher limit cost
@@ -175,7 +176,8 @@ func (s *search) fullHeapProbe(l *limit) int64 {
 		return 0
 	}
 	if hoped := l.facts; l.filled != nil {
-		hoped.Rest.Amount = max(hoped.Rest.Amount-bookkeeping*(hoped.Ceiling(l.filled.Step.Settings.Limit(l.Limit))-hoped.Ceiling(value)), 1)
+		shrinks := hoped.Ceiling(l.filled.Step.Settings.Limit(l.Limit)) - hoped.Ceiling(value)
+		hoped.Rest.Amount = max(hoped.Rest.Amount-trial.Bookkeeping*shrinks, 1)
 		if !policy.WorthATrial(s.goal, l.facts, hoped) {
 			return 0
 		}
@@ -205,8 +207,8 @@ func (s *search) readUncollected(t *trial.Trial) {
 	}
 }
 
-// readFullHeap reads a trial that passed with full collections, and with a full heap if that heap is a JVM's. It
-// returns false if the live data could not be read.
+// readFullHeap reads a trial that passed with full collections and a full heap. It returns false if the live data
+// could not be read.
 func (s *search) readFullHeap(l *limit, t *trial.Trial) bool {
 	if !l.collects {
 		return false
@@ -214,11 +216,7 @@ func (s *search) readFullHeap(l *limit, t *trial.Trial) bool {
 	if live := mostInSeconds(t, l.Container, 0, liveData); live > l.facts.LiveData.Amount {
 		l.facts.LiveData = figureOf(t, live)
 	}
-	inHeap := l.facts.LiveData.Amount
-	if l.fills {
-		inHeap = l.facts.Ceiling(t.Step.Settings.Limit(l.Limit))
-	}
-	rest := max(heldOf(t, l.Container)-inHeap, 1)
+	rest := max(heldOf(t, l.Container)-l.facts.Ceiling(t.Step.Settings.Limit(l.Limit)), 1)
 	if t.Step.Soak() {
 		l.later = mostInSeconds(t, l.Container, 0, anonymous) - mostInSeconds(t, l.Container, s.goal.Scenario(s.goal.Tuning.Probe).Duration().Seconds(), anonymous)
 	} else {

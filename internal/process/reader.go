@@ -59,7 +59,7 @@ type process struct {
 	collector *collector
 	// inspector is nil unless it is such a Node.js. All of those share one collector.
 	inspector *inspector
-	// residentHeap is nil unless smaps shows the part of the memory that counts towards the ceiling of the heap.
+	// residentHeap is nil unless smaps shows the heap.
 	residentHeap func([]mapping) int64
 	// language is "" if it is not known. isLeakTest is true if the process was started for a leak test.
 	language   string
@@ -178,12 +178,12 @@ func (p *process) read(executable string, limit scenarios.Bytes) {
 	case strings.Contains(maps, "/libj9vm"):
 		seen.Kind = runtimes.OpenJ9
 		unread = trial.UnsupportedJVM
-	case strings.Contains(maps, "/libjvm.so"):
+	case fileOfJVM.MatchString(maps):
 		seen.Kind = runtimes.HotSpot
 		p.language = trial.Java
 		unread = trial.OptionsDropped
 		starting = p.readJVM(&seen, maps)
-	case strings.Contains(maps, "/libcoreclr.so"), strings.Contains(maps, "/memfd:doublemapper"): // a single file has only the second
+	case fileOfDotNet.MatchString(maps):
 		seen.Kind, seen.Config = runtimes.DotNet, p.runtimeConfig(executable, seen.Command)
 		p.language = trial.DotNet
 		p.residentHeap = residentHeapOfDotNet
@@ -194,9 +194,7 @@ func (p *process) read(executable string, limit scenarios.Bytes) {
 		unread = trial.OptionsDropped
 		seen.Command = command
 		seen.HidesCommand = !known
-		if seen.HasDefaultNodeHeap() { // any other ceiling leaves out the young generation, which looks the same
-			p.residentHeap = residentHeapAtOwnAddresses
-		}
+		p.residentHeap = residentHeapAtOwnAddresses
 		if seen.Collected() {
 			p.inspector = &inspector{dir: p.dir, samples: p.isLeakTest}
 		}

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"io"
 	"os"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -67,6 +68,36 @@ func mappingsIn(smaps io.Reader) (all []mapping) {
 	}
 	return all
 }
+
+// ResidentHeapIn takes the joined smaps of the processes of a container that runs .NET, Go or Node.js. It returns the
+// bytes that the largest heap takes, and the bytes of all anonymous memory. The heap of a JVM is left out.
+func ResidentHeapIn(smaps string) (inHeap, anonymous int64) {
+	for all := mappingsIn(strings.NewReader(smaps)); len(all) > 0; {
+		end := 1
+		for end < len(all) && all[end].start > all[end-1].start { // the next process begins at a lower address
+			end++
+		}
+		own := all[:end]
+		all = all[end:]
+		_, resident := addressRange(own).data()
+		anonymous += resident
+		maps := func(file *regexp.Regexp) bool {
+			return slices.ContainsFunc(own, func(m mapping) bool { return file.MatchString(m.name) })
+		}
+		if maps(fileOfDotNet) {
+			inHeap = max(inHeap, residentHeapOfDotNet(own))
+		} else if !maps(fileOfJVM) {
+			inHeap = max(inHeap, residentHeapAtOwnAddresses(own))
+		}
+	}
+	return inHeap, anonymous
+}
+
+var (
+	// A program of .NET that is a single file has no libcoreclr.
+	fileOfDotNet = regexp.MustCompile(`/libcoreclr\.so|/memfd:doublemapper`)
+	fileOfJVM    = regexp.MustCompile(`/libjvm\.so`)
+)
 
 // addressRange is a run of mappings without a gap.
 type addressRange []mapping

@@ -26,7 +26,7 @@ func TestBuffersAndWebAssemblyLieBesideTheHeapOfNodeJS(t *testing.T) {
 		Buffer.alloc(100 << 20, 1),
 		new Uint8Array(new WebAssembly.Memory({initial: 1600}).buffer).fill(1)];`
 	start(t, nil, "node", "-e", holds+staysUp).wantInHeap(40, 120)
-	start(t, nil, "node", "--max-old-space-size=200", "-e", holds+staysUp).wantInHeap(0, 0)
+	start(t, nil, "node", "--max-old-space-size=200", "-e", holds+staysUp).wantInHeap(40, 120)
 }
 
 func TestMappedMemoryLiesBesideTheHeapOfGo(t *testing.T) {

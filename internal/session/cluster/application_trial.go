@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"path"
 	"slices"
 	"time"
 
@@ -95,6 +96,12 @@ func (a *application) runUnderAlarms(ctx context.Context, step trial.Step) (tria
 			return a.members[i].counters.Watch(targets)
 		})
 		return calls.watch
+	}
+	if ofEntry := r.ResidentHeap; ofEntry != nil {
+		r.ResidentHeap = func(ctx context.Context, t observer.Target, used int64) (inHeap, anonymous int64) {
+			t.Container = path.Base(t.Container) // the Pod knows nothing of the qualified name
+			return ofEntry(ctx, t, used)
+		}
 	}
 	alarms := []runner.Alarm{calls.awaitStray}
 	for _, b := range a.members {

@@ -56,6 +56,9 @@ func (i inspection) openInstruments() (instruments, error) {
 	tools.load, tools.runner = generator, &runner.Runner{File: file, Goal: i.goal, Watch: i.counters.Watch,
 		Load:         load.ForTrials(send, i.waiting, tools.notice),
 		QueryExtreme: i.Trials.QueryExtreme, Progress: i.Tell.Progress, Heaps: runtimes.Readings{}, SendsRare: i.Trials.Search}
+	if i.Trials.Search && !i.NoExec && (!i.Live || i.execs()) { // the plan announces a command in live Pods
+		tools.runner.ResidentHeap = w.ResidentHeap
+	}
 	slow := func() {
 		if i.Trials.Stretch {
 			tools.runner.LeastWindow = counters.MinWindow

@@ -243,6 +243,7 @@ func (t *activeTrial) soFar() trial.Observation {
 func (t *activeTrial) observation(ctx context.Context) trial.Observation {
 	interrupted := ctx.Err() != nil
 	closing := time.Now()
+	heaps := t.askForHeaps(ctx)
 	series := t.lastSeries(ctx)
 	unexplained := t.awaitExits(ctx, series)
 	o := t.base()
@@ -265,6 +266,9 @@ func (t *activeTrial) observation(ctx context.Context) trial.Observation {
 		t.addLoad(&o)
 		began := t.result.Started.Add(o.Warmup)
 		t.addContainers(&o, series, began, began.Add(o.Window))
+		for i, s := range series {
+			o.Containers[i].InHeap = peakInHeap(s, heaps[i])
+		}
 		if !interrupted {
 			t.addQueries(ctx, &o, began, began.Add(o.Window))
 		}

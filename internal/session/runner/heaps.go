@@ -1,9 +1,11 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	"github.com/plimsoll/plimsoll/internal/workload"
@@ -65,27 +67,52 @@ func programs(step trial.Step, series []observer.Series, started bool, earlier r
 			continue
 		}
 		read := sample.Runtime
-		all = append(all, trial.Program{
-			Container: s.Container, Heap: now.Heap, InHeap: peakInHeap(s), Cache: read.Cache, Saving: read.Saving,
-		})
+		all = append(all, trial.Program{Container: s.Container, Heap: now.Heap, Cache: read.Cache, Saving: read.Saving})
 	}
 	return all
 }
 
-// peakInHeap returns how much of the peak of anonymous memory may be put down to the heap. The rest of the peak is at
-// least what any sample had beside the heap.
-func peakInHeap(s observer.Series) scenarios.Bytes {
-	var peak, inHeap, beside scenarios.Bytes
-	for _, sample := range s.Samples {
-		if sample.Anon == nil {
+// heapReading is the memory in the heap of a container at one moment, and the anonymous memory beside that heap.
+type heapReading struct{ inHeap, beside scenarios.Bytes }
+
+// askForHeaps returns a reading for each container with a known heap whose processes the source has not read. A JVM
+// whose heap can be filled needs none, because a trial with a full heap shows more.
+func (t *activeTrial) askForHeaps(ctx context.Context) map[int]heapReading {
+	const within = 10 * time.Second
+	if t.ResidentHeap == nil || t.result == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, within)
+	defer cancel()
+	all := map[int]heapReading{}
+	for i, s := range t.watch.Series() {
+		heap, known := t.Goal.HeapOf(s.Container)
+		if !known || (heap.Fillable && t.Goal.FillsHeaps) || lastRead(s).Runtime != nil || peakOf(s) == 0 {
 			continue
 		}
-		peak = max(peak, *sample.Anon)
-		if r := sample.Runtime; r != nil && r.InHeap > 0 {
-			inHeap, beside = max(inHeap, r.InHeap), max(beside, *sample.Anon-r.InHeap)
+		inHeap, anonymous := t.ResidentHeap(ctx, s.Target, int64(peakOf(s)))
+		all[i] = heapReading{scenarios.Bytes(inHeap), scenarios.Bytes(anonymous - inHeap)}
+	}
+	return all
+}
+
+// peakOf returns the most anonymous memory in the samples, or the largest working set if the source has nothing else.
+func peakOf(s observer.Series) (peak scenarios.Bytes) {
+	for _, sample := range s.Samples {
+		peak = max(peak, *cmp.Or(sample.Anon, sample.WorkingSet, new(scenarios.Bytes)))
+	}
+	return peak
+}
+
+// peakInHeap returns how much of the peak of anonymous memory may be put down to the heap, by the samples and one more
+// reading, which may be empty. The rest of the peak is at least what any reading had beside the heap.
+func peakInHeap(s observer.Series, most heapReading) scenarios.Bytes {
+	for _, sample := range s.Samples {
+		if r := sample.Runtime; r != nil && r.InHeap > 0 && sample.Anon != nil {
+			most = heapReading{max(most.inHeap, r.InHeap), max(most.beside, *sample.Anon-r.InHeap)}
 		}
 	}
-	return min(inHeap, peak-beside)
+	return max(min(most.inHeap, peakOf(s)-most.beside), 0)
 }
 
 // lastRead is the newest sample with a heap, or else with a cache, or else with a runtime.

@@ -28,6 +28,9 @@ type Runner struct {
 	Load  func(context.Context, loadgen.Plan) (loadgen.Result, error)
 	// QueryExtreme asks a Prometheus; nil: there is none.
 	QueryExtreme QueryExtreme
+	// ResidentHeap returns the bytes in the heap of a container that uses so much memory, and the bytes of all its
+	// anonymous memory, or 0 for both. It serves sources that read no processes, and may be nil.
+	ResidentHeap func(ctx context.Context, t observer.Target, used int64) (inHeap, anonymous int64)
 	// LeastWindow makes shorter loads stay in their last stage until so much is judged; 0: none is changed.
 	LeastWindow time.Duration
 	// SendsRare: RareHits follow each load, as a search has to know their memory.

@@ -134,8 +134,8 @@ func (c container) roomBesideFixedHeap(limitSoFar int64) need {
 }
 
 // heapForTestedData returns the lowest memory limit whose heap is large enough for the data that the program held in
-// the load tests. Unless the live data was measured, all the container's memory counts as such data. It returns the
-// zero value if the heap's size does not depend on the limit.
+// the load tests. Unless the live data was measured, all that may have lain in the heap counts as such data. It
+// returns the zero value if the heap's size does not depend on the limit.
 func (c container) heapForTestedData() need {
 	if !c.heapFollowsLimit() {
 		return need{}
@@ -146,6 +146,10 @@ func (c container) heapForTestedData() need {
 	case c.LiveDataUnread:
 		heap *= heapPerLiveData
 		why = "live data that is not known yet"
+	case c.LiveData.Amount == 0 && heapPerLiveData*(heap-c.BesideResident) < heap:
+		inHeap := max(heap-c.BesideResident, 0)
+		heap = heapPerLiveData * inHeap
+		why = fmt.Sprintf("%v times the %s that lay in it", heapPerLiveData, c.text(inHeap))
 	case c.LiveData.Amount > 0:
 		heap = c.heapForLiveData()
 		why = fmt.Sprintf("%v times its %s of live data %s%s", heapPerLiveData, c.text(c.LiveData.Amount),

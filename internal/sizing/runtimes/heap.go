@@ -135,14 +135,12 @@ func (p Program) nodeHeap() (heap trial.Heap, known bool) {
 		heap = trial.Heap{Source: nodeDefault, Share: 0.59375, Least: 262 * scenarios.MiB, Most: 4288 * scenarios.MiB}
 		known = !slices.Contains(options, Unread)
 	}
+	const semiSpaces = 3                                                               // two halves, and a space of that size for large objects
+	semiSpace, _ := strconv.ParseUint(last(options, "--max-semi-space-size="), 10, 31) // 0 is not set
+	heap.Young = semiSpaces * scenarios.Bytes(semiSpace) * scenarios.MiB
+	heap.OldOnly = heap.Source != nodeDefault
 	heap.NodeJS = true
 	return heap, known
-}
-
-// HasDefaultNodeHeap reports whether no option of Node.js sets the size of the heap.
-func (p Program) HasDefaultNodeHeap() bool {
-	heap, _ := p.nodeHeap()
-	return heap.Source == nodeDefault
 }
 
 // dotnetHeap reads the variables, whose numbers are hexadecimal.

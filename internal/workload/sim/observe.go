@@ -41,11 +41,8 @@ func (t *trialRun) run() trial.Observation {
 		if c.BesideHeap > 0 && !c.Unread {
 			o.Programs = append(o.Programs, trial.Program{Container: c.Name, Heap: &trial.Heap{
 				Container: c.Name, Source: "a simulated JVM", Share: c.HeapShare, SmallShare: c.SmallHeapShare,
-				Fillable: !c.NodeJS, NodeJS: c.NodeJS, Lean: c.Garbage == 0,
+				Fillable: !c.NodeJS, NodeJS: c.NodeJS, OldOnly: c.OldOnly, Lean: c.Garbage == 0,
 			}})
-		}
-		if c.ShowsHeap {
-			o.Programs[len(o.Programs)-1].InHeap = c.Anon + c.Anon/2
 		}
 	}
 	t.starting = t.startup(&o)
@@ -264,6 +261,9 @@ func (t *trialRun) container(i, replica int, p *containerRun, window time.Durati
 		WorkingSet: bytesOf(p.anon + p.mapped), MemoryPeak: bytesOf(p.peak), AnonPeak: bytesOf(p.anon), FilePeak: bytesOf(p.file),
 		MappedFile: bytesOf(p.mapped), Refaults: new(int64(0)), LimitHits: new(int64(0)), MemoryStall: new(0.0), CPUStall: new(p.throttled * 0.5),
 		OOMKills: new(t.oomKills(i, replica)), Restarts: int(t.oomKills(i, replica))}
+	if c.NodeJS && !c.Unread {
+		u.InHeap = c.Anon + c.Anon/2
+	}
 	if p.fate == outOfHeap {
 		u.Restarts++
 	}

@@ -79,10 +79,9 @@ type Container struct {
 	BesideHeap scenarios.Bytes
 	// Garbage is how much more of its heap the JVM touches in a minute, as G1 does until it is full. 0: the heap grows only as needed.
 	Garbage scenarios.Bytes
-	// NodeJS makes that heap one of Node.js, which can't be filled at the start.
-	NodeJS bool
-	// ShowsHeap makes the trials tell the resident part of that heap, as with .NET or the default of Node.js.
-	ShowsHeap bool
+	// NodeJS makes that heap one of Node.js, which can't be filled at the start, and whose resident part is read.
+	// OldOnly is as in trial.Heap.
+	NodeJS, OldOnly bool
 	// Unread hides its processes, as metrics from a kubelet do.
 	Unread bool
 	// SmallHeapShare replaces HeapShare under a small limit, as trial.Heap says; 0: nothing does.

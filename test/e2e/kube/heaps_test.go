@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/plimsoll/plimsoll/internal/workload/kube/copies"
 	"github.com/plimsoll/plimsoll/internal/workload/kube/deployed"
 	"github.com/plimsoll/plimsoll/scenarios"
+	"github.com/plimsoll/plimsoll/test/kube"
 	"github.com/plimsoll/plimsoll/test/support/tier"
 )
 
@@ -43,5 +45,23 @@ func TestFullHeapsKeepOptionsFromElsewhere(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// No sidecar reads the live Pod. Its program holds 40Mi in its heap, and about 10Mi beside the heap.
+func TestTheHeapOfALivePodCountsOnce(t *testing.T) {
+	tier.E2E(t)
+	const program = `globalThis.kept = Array.from({length: 5000}, () => new Array(1024).fill(1));
+		require('http').createServer((_, reply) => reply.end()).listen(8080)`
+	image := shared.Start(t).LoadFolder(t, "stock-express", "test/oracle/pulls/services/express")
+	s := newSite(t, "deploy/web", strings.NewReplacer(
+		kube.VictimImage, image, "replicas: 2", "replicas: 1", "128Mi", "512Mi",
+		"args: []", fmt.Sprintf("command: [node, --max-old-space-size=128, -e, %q]", program),
+	).Replace(workloadOf("Deployment", ""))+withService)
+	s.write(t, file{Trials: 1, Start: "ample", Tuning: "limits: [memory], bounds: {memory: {min: 64Mi, max: 512Mi}}"})
+	_, printed := s.tune(t)
+	trials := s.report(t, printed).Trials
+	if got := trials[0].Observation.Containers[0].InHeap / scenarios.MiB; got < 35 || got > 120 {
+		t.Errorf("%dMi are in the heap\n%s", got, printed)
 	}
 }

@@ -10,9 +10,11 @@ import (
 	"time"
 
 	core "k8s.io/api/core/v1"
+	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/plimsoll/plimsoll/internal/process"
 	"github.com/plimsoll/plimsoll/internal/production/live"
+	"github.com/plimsoll/plimsoll/observer"
 )
 
 // mostProcesses is how many processes of a container are searched for a JVM.
@@ -34,7 +36,11 @@ func (r *Reader) LiveHeaps(ctx context.Context, container string) (all []live.He
 		if lacksRoomForCat(pod, container, used) {
 			return nil, fmt.Errorf("%s has no memory left for cat", livePodName(pod))
 		}
-		h, err := r.heapOf(ctx, pod, container)
+		maps, err := r.smapsOf(ctx, pod, container)
+		if err != nil {
+			return nil, err
+		}
+		h, err := r.heapOf(ctx, pod, container, maps)
 		if err != nil {
 			return nil, err
 		}
@@ -49,18 +55,35 @@ func (r *Reader) LiveHeaps(ctx context.Context, container string) (all []live.He
 	return all, nil
 }
 
+// ResidentHeap returns the bytes that the heap of a container takes now, and the bytes of all its anonymous memory. It
+// runs cat in the container, for Pods that have no sidecar. Both results are 0 if that fails, or if the container uses
+// so much memory that cat may not fit.
+func (r *Reader) ResidentHeap(ctx context.Context, t observer.Target, used int64) (inHeap, anonymous int64) {
+	if limit := t.Pod.MemoryLimit; limit != nil && *limit > 0 && used > int64(*limit)-roomForCat {
+		return 0, 0
+	}
+	pod := &core.Pod{ObjectMeta: meta.ObjectMeta{Namespace: t.Pod.Namespace, Name: t.Pod.Name}}
+	maps, _ := r.smapsOf(ctx, pod, t.Container) // the values then have room for all memory beside the heap
+	inHeap, anonymous = process.ResidentHeapIn(maps)
+	if jvm, err := r.heapOf(ctx, pod, t.Container, maps); err == nil {
+		inHeap = jvm.Size
+	}
+	return inHeap, anonymous
+}
+
+// smapsOf returns the joined smaps of the processes of a container.
+func (r *Reader) smapsOf(ctx context.Context, pod *core.Pod, container string) (string, error) {
+	ids, err := r.cat(ctx, pod, container, cgroupV2+"cgroup.procs", cgroupV1+"cgroup.procs")
+	if err != nil {
+		return "", err
+	}
+	return r.cat(ctx, pod, container, smapsPaths(ids)...)
+}
+
 // heapOf returns the heap of the JVM in one container, or the largest heap if several JVMs run there. It finds the file
 // of counters among the memory-mapped files, because the file's name contains a user and a process ID, and cat expands
 // no wildcards.
-func (r *Reader) heapOf(ctx context.Context, pod *core.Pod, container string) (largest process.Heap, err error) {
-	ids, err := r.cat(ctx, pod, container, cgroupV2+"cgroup.procs", cgroupV1+"cgroup.procs")
-	if err != nil {
-		return largest, err
-	}
-	maps, err := r.cat(ctx, pod, container, smapsPaths(ids)...)
-	if err != nil {
-		return largest, err
-	}
+func (r *Reader) heapOf(ctx context.Context, pod *core.Pod, container, maps string) (largest process.Heap, err error) {
 	for _, path := range slices.Compact(process.CountersFiles(maps)) {
 		counters, err := r.cat(ctx, pod, container, path)
 		if err != nil {
