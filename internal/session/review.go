@@ -21,6 +21,8 @@ type review struct {
 	live live.Review
 	// cost compares the cost of a request with production. It is nil if that cost is not known.
 	cost *trial.Production
+	// historyFailure says why the Prometheus that the user has named has not answered, or is empty.
+	historyFailure string
 	// rareFailure says how a rare request has failed at the values, or is empty.
 	rareFailure string
 	// addedPods is how many more Pods the HPA would have run with the values.
@@ -37,6 +39,7 @@ func (r *run) reviewValues(ctx context.Context, trials []trial.Trial, values *tr
 	if r.bed.Simulated {
 		return v
 	}
+	v.historyFailure = r.evidence.HistoryFailure
 	values.OnlyTested = slices.ContainsFunc(values.Parts, func(p trial.Result) bool { return p.OnlyTested })
 	if len(r.members) == 0 {
 		addDrift(r.goal(), trials, values)
@@ -75,7 +78,7 @@ func (r *run) reviewReport(ctx context.Context, trials []trial.Trial, report *re
 	report.Machine.Processor = machine.Processor
 	report.Production = r.compareRequestCost(trials, nil)
 	report.Warnings = slices.Concat(report.Warnings, warnings)
-	return review{cost: report.Production}
+	return review{cost: report.Production, historyFailure: r.evidence.HistoryFailure}
 }
 
 // addDrift warns if the same requests have cost more CPU in one trial than in another, by more than the headroom.

@@ -10,6 +10,7 @@ import (
 func doubts() []func(review) string {
 	return []func(review) string{
 		review.productionNeedsMore,
+		review.historyIsUnread,
 		review.rareRequestHasFailed,
 		review.productionCostsMore,
 		review.hpaWouldAddPods,
@@ -30,6 +31,14 @@ func (v review) doubt() string {
 
 // productionNeedsMore returns a reason if the live Pods contradict the values.
 func (v review) productionNeedsMore() string { return v.live.Doubt }
+
+// historyIsUnread returns a reason if the Prometheus that the user has named has not given the workload's history.
+func (v review) historyIsUnread() string {
+	if v.historyFailure == "" {
+		return ""
+	}
+	return "the trials passed, but production's history could not be read: " + v.historyFailure
+}
 
 // rareRequestHasFailed returns a reason if a rare request, which had worked with generous limits, fails at the values.
 func (v review) rareRequestHasFailed() string { return v.rareFailure }

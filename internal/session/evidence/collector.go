@@ -1,6 +1,7 @@
 package evidence
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/plimsoll/plimsoll/internal/production/live"
@@ -30,6 +31,8 @@ func (t Tested) isLive() bool { return t.Deployed != nil && t.Version.Deployed }
 type Collector struct {
 	// Live has the readings of CPU and memory so far.
 	Live *live.Evidence
+	// HistoryFailure says why the Prometheus that the user has named has not given the history, or is empty.
+	HistoryFailure string
 
 	source Source
 	tested Tested
@@ -77,6 +80,9 @@ func (c *Collector) ReadBeforeTrials(ctx context.Context, command runlog.Command
 	c.readPeaksAndHeaps(ctx)
 	history := c.source.ReadHistory(ctx, c.tested.File.Workload)
 	c.addHistory(history, command)
+	if !c.source.Discovery.Found { // nobody has asked for a Prometheus that was only found in the cluster
+		c.HistoryFailure = cmp.Or(history.Failed[trial.Memory], history.Failed[trial.CPU])
+	}
 	return history
 }
 
