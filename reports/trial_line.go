@@ -13,10 +13,10 @@ import (
 	"github.com/plimsoll/plimsoll/trial"
 )
 
-// trialColumns is what TrialSummary keeps to, unless the first clause of the reason needs more.
+// trialColumns is the width at which TrialSummary wraps a reason.
 const trialColumns = 120
 
-// TrialSummary is one line with what a trial changed, its verdict, and as much of the reason as fits. A reason begins with the cause.
+// TrialSummary returns what a trial changed, its verdict and the reason. A long reason goes on in indented lines.
 func TrialSummary(goal trial.Goal, tr trial.Trial, style Style) string {
 	change := StepText(goal, tr.Step)
 	line := fmt.Sprintf("%3d  %-35s %s  ", tr.Number, change, style.Apply(toneOf(tr.Verdict.Judgement), judgement(tr.Verdict.Judgement)))
@@ -24,7 +24,11 @@ func TrialSummary(goal trial.Goal, tr trial.Trial, style Style) string {
 	if tr.Verdict.Mode == trial.Thrashing { // its evidence does not fit, and does not name it
 		why = named(modes, tr.Verdict.Mode) + ": " + why
 	}
-	return line + shortened(why, trialColumns-ansi.StringWidth(line))
+	const indent = "     "
+	if line += why; ansi.StringWidth(line) <= trialColumns {
+		return line
+	}
+	return strings.ReplaceAll(ansi.Wrap(line, trialColumns-len(indent), ""), "\n", "\n"+indent)
 }
 
 // SoakNotes follow the TrialSummary of a soak that passed. They say whether it settled after its planned end, and which limits the next
@@ -47,18 +51,6 @@ func SoakNotes(goal trial.Goal, tr trial.Trial, next *trial.Step) (notes []strin
 		}
 	}
 	return notes
-}
-
-// shortened drops whole clauses from the end of a reason until it fits. The first stays.
-func shortened(reason string, columns int) string {
-	for ansi.StringWidth(reason) > columns {
-		end := max(strings.LastIndex(reason, "; "), strings.LastIndex(reason, ". "))
-		if end < 0 {
-			return reason
-		}
-		reason = reason[:end]
-	}
-	return reason
 }
 
 // TrialLine has what a trial changed, its verdict, why, and the next step. next is nil if not known yet.

@@ -103,11 +103,11 @@ func TestOnlyUsableValuesLeadToApply(t *testing.T) {
 	}
 }
 
-func TestATrialHasOneShortLine(t *testing.T) {
+func TestTheLinesOfATrialAreShort(t *testing.T) {
 	for _, r := range []Run{fixtureRun(), hostileRun()} {
 		for _, tr := range r.Trials {
 			tr.Verdict.Why = "the cause;" + strings.Repeat(" 試験", 100)
-			wantFits(t, TrialSummary(r.Goal, tr, nil), 1, max(120, len(StepText(r.Goal, tr.Step))+30))
+			wantFits(t, TrialSummary(r.Goal, tr, nil), 7, 120)
 		}
 	}
 }

@@ -265,8 +265,7 @@ func (j *judging) usedUpAtMax() string {
 func (j *judging) whyPassed() string {
 	why, most := "every SLO met", -1.0
 	if j.step.Standard.open() {
-		why = "it proposes the SLOs " + Standard{SLOs: SLOsThatFit(j.o.Load)}.String() +
-			"; the slowest such trial counts"
+		why = "it proposes the SLOs " + Standard{SLOs: SLOsThatFit(j.o.Load)}.String()
 	}
 	for _, m := range j.margins {
 		if m.slo != nil && m.Bound > 0 && *m.Ratio > most {

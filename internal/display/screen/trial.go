@@ -285,5 +285,9 @@ func (m Trials) found() []string {
 
 // chain has the newest trials that fit.
 func (m Trials) chain(room int) []string {
-	return lists.Map(m.Ended[max(0, len(m.Ended)-max(room, 0)):], func(t trial.Trial) string { return reports.TrialSummary(m.Goal, t, style) })
+	var lines []string
+	for _, t := range m.Ended {
+		lines = append(lines, strings.Split(reports.TrialSummary(m.Goal, t, style), "\n")...)
+	}
+	return lines[max(0, len(lines)-max(room, 0)):]
 }

@@ -1,6 +1,7 @@
 package baseline
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -269,7 +270,11 @@ func tQuantile(p, freedom float64) float64 {
 func (f Figure) ID() string { return strings.TrimPrefix(f.Container+" "+f.Metric, " ") }
 
 // Name is what people read: "app CPU per request".
-func (f Figure) Name() string { return strings.Replace(f.ID(), " hit", " request", 1) }
+func (f Figure) Name() string {
+	names := map[string]string{CPUPerHit: "CPU per request", failedHits: "failed requests"}
+	f.Metric = cmp.Or(names[f.Metric], f.Metric)
+	return f.ID()
+}
 
 func (f Figure) lessIsWorse() bool { return f.Metric == "throughput" }
 

@@ -12,6 +12,7 @@ const (
 	P50        = "p50 response time"
 	P99        = "p99 response time"
 	CPUPerHit  = "CPU per hit"
+	failedHits = "failed hits"
 	WorkingSet = "working set"
 )
 
@@ -29,7 +30,7 @@ func read(t trial.Trial) []reading {
 	all := []reading{
 		{Figure{P50, "", "seconds"}, 0.05, p50.Time.Seconds(), p50.AtLeast},
 		{Figure{P99, "", "seconds"}, 0.05, p99.Time.Seconds(), p99.AtLeast},
-		{Figure{"failed hits", "", "ratio"}, 0.01, 1 - float64(load.Outcomes["ok"])/float64(load.Hits), false},
+		{Figure{failedHits, "", "ratio"}, 0.01, 1 - float64(load.Outcomes["ok"])/float64(load.Hits), false},
 		{Figure{"throughput", "", "hits_per_second"}, 0.01, load.Throughput, false},
 		{Figure{"start-up", "", "seconds"}, 0.2, known(o.Startup) / 1e9, false},
 	}
