@@ -138,29 +138,34 @@ func (g Growth) notGrowing(question string, hours, least float64) Growth {
 	return g
 }
 
-// courseOf a figure runs from the warm-up to the first kill; at is in hours.
-func courseOf(g Growth, o Observation, i int) (c course) {
+// courseOf returns the response times, for which i is -1, or the CPU time per hit of the container at index i.
+func courseOf(g Growth, o Observation, i int) course {
+	return o.overHours(i, func(s Second) *float64 {
+		switch {
+		case g.Metric == metric.ResponseTime && s.P50 != nil:
+			return new(s.P50.Seconds())
+		case g.Metric == metric.CPUUse && s.Containers[i].CPU != nil && s.Throughput > 0:
+			return new(*s.Containers[i].CPU / s.Throughput)
+		}
+		return nil
+	})
+}
+
+// overHours returns a figure from the end of the warm-up until the container at index i is killed. i may be -1.
+func (o Observation) overHours(i int, read func(Second) *float64) (c course) {
 	end := time.Duration(math.MaxInt64)
-	for _, k := range killsOf(o.Kills, g.Container, g.Replica, endsContainer) {
-		end = min(end, k.At)
+	if i >= 0 {
+		for _, k := range killsOf(o.Kills, o.Containers[i].Container, o.Containers[i].Replica, endsContainer) {
+			end = min(end, k.At-beforeKill)
+		}
 	}
 	for _, s := range o.Seconds {
-		var value float64
-		switch {
-		case s.Warmup, s.At >= end, i >= len(s.Containers):
-			continue
-		case g.Metric == metric.ResponseTime && s.P50 != nil:
-			value = s.P50.Seconds()
-		case g.Metric == metric.MemoryUse && s.Containers[i].Anonymous != nil: // the kernel can drop the pages of files
-			value = float64(*s.Containers[i].Anonymous)
-		case g.Metric == metric.MemoryUse && s.Containers[i].Memory != nil:
-			value = float64(*s.Containers[i].Memory)
-		case g.Metric == metric.CPUUse && s.Containers[i].CPU != nil && s.Throughput > 0:
-			value = *s.Containers[i].CPU / s.Throughput
-		default:
+		if s.Warmup || s.At >= end || i >= len(s.Containers) {
 			continue
 		}
-		c.at, c.values = append(c.at, s.At.Hours()), append(c.values, value)
+		if value := read(s); value != nil {
+			c.at, c.values = append(c.at, s.At.Hours()), append(c.values, *value)
+		}
 	}
 	return c
 }

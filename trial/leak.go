@@ -98,6 +98,9 @@ func (t *LeakTest) Doubt() string {
 	switch {
 	case isOpen && t.Untested != "":
 		return l.String() + ", and " + t.Untested
+	case isOpen && l.UnreadHeap != "":
+		cause, remedy := l.UnreadHeap.Explain()
+		return l.String() + ". That may be garbage, but the heap could not be read, because " + cause + ". " + remedy
 	case isOpen:
 		return l.String() + ", and the leak test could not tell whether that stops"
 	case t != nil && t.Untested != "":

@@ -61,12 +61,18 @@ type growth struct {
 	followsClock bool
 }
 
-// growthOf returns how the amounts c have grown in the run. It returns false if there are too few readings.
-func (g leakJudge) growthOf(run podRun, c course, kind LeakKind) (_ growth, known bool) {
+// growthOf returns how the amounts c of a container have grown in the run. It returns false if there are too few
+// readings.
+func (g leakJudge) growthOf(run podRun, container string, c course, kind LeakKind) (_ growth, known bool) {
 	const blocksOfTenSeconds = 72
 	rules := leakRules[kind]
+	if o := run[0].Observation; kind.IsMemory() && !run.isLeakTest() && len(c.at) > leastReadings {
+		i := slices.IndexFunc(o.Containers, func(c ContainerUse) bool { return c.Container == container })
+		t, known := g.trendInSoak(run[0].Step, o, i, kind).overHits(g.hitsPerHour(run), rules.leastRise)
+		return growth{trend: t}, known
+	}
 	whole, known := c.trend(rules.leastRise)
-	if !known || !kind.IsMemory() || !run.isLeakTest() {
+	if !known || !kind.IsMemory() {
 		return growth{trend: whole}, known
 	}
 	burstEndsAt, _ := g.burst(run).load()

@@ -214,7 +214,7 @@ func (g leakJudge) hasSeenEnough(run podRun, w watched) bool {
 // be empty. The Trend is not yet Grows.
 func (g leakJudge) watchOne(run, before podRun, container string, kind LeakKind) watched {
 	w := watched{series: run.seriesOf(container, kind), Leak: Leak{Container: container, Kind: kind, Trend: Flat}}
-	if w.growth, w.known = g.growthOf(run, w.course, kind); !w.known {
+	if w.growth, w.known = g.growthOf(run, container, w.course, kind); !w.known {
 		return w
 	}
 	hitsPerHour := g.hitsPerHour(run)
@@ -235,11 +235,16 @@ func (g leakJudge) watchOne(run, before podRun, container string, kind LeakKind)
 	if heap := run.seriesOf(container, HeapLeak); kind == NativeLeak && len(heap.at) <= leastReadings {
 		w.UnreadHeap = cmp.Or(run.last().Observation.UnreadHeapOf(container), RuntimeSilent)
 	}
-	least := g.leastLeak(w) / hitsPerHour
+	leastSteady := g.leastLeak(w) / hitsPerHour
+	least := leastSteady
+	if w.UnreadHeap != "" {
+		least = max(least, leastBesideGarbage/hitsPerHour)
+	}
 	w.PerHit = w.After
 	noise := w.growth.noise
 	if len(before) > 0 {
-		if was, known := g.growthOf(before, before.seriesOf(container, kind).between(0, 1.1*w.hits), kind); known {
+		asLong := before.seriesOf(container, kind).between(0, 1.1*w.hits)
+		if was, known := g.growthOf(before, container, asLong, kind); known {
 			w.Before = &was.slope
 			if isSuspect(was.slope, was.noise, least) {
 				w.PerHit -= was.slope
@@ -259,7 +264,8 @@ func (g leakJudge) watchOne(run, before podRun, container string, kind LeakKind)
 	isHiddenByRate := w.PerHour < w.Smallest && len(g.burst(run)) == len(run)
 	w.followsTime = (kind == HeapLeak || kind == MemoryLeak) && isHiddenByRate &&
 		beyond > noise/2 && beyond*w.hits/w.took.Hours() >= max(LeastLeak, least*hitsPerHour)
-	if w.PerHour >= w.Smallest {
+	// Garbage may explain steady growth beside an unread heap, so that growth is no leak, but stays an open question.
+	if w.PerHour >= w.Smallest || (w.UnreadHeap != "" && w.Steady && w.PerHit >= max(leastSteady, noise)) {
 		w.Trend = Unclear
 	} else if w.Steady && w.PerHit < w.After && w.After > 2*max(least, w.growth.noise) {
 		w.Trend = Slow
@@ -279,9 +285,6 @@ func (g Goal) leastLeak(w watched) float64 {
 		room = min(room, leakRules[w.Kind].room)
 	}
 	least := max(room/forecastHorizon.Hours(), leakRules[w.Kind].leastPerHour)
-	if w.UnreadHeap != "" {
-		least = max(least, leastBesideGarbage)
-	}
 	if w.Kind.IsMemory() {
 		least = max(least, float64(g.Tuning.Check.AcceptedGrowth))
 	}

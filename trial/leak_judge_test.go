@@ -333,6 +333,10 @@ func TestMemoryIsJudgedInPlaceOfAHeapWithoutReadings(t *testing.T) {
 	if leak, found := test.Leak(); !found || leak.Kind != MemoryLeak || leak.UnreadHeap == "" {
 		t.Errorf("a leak: got %+v", test)
 	}
+	leaking.holds = leaks(600) // 100Mi an hour, which garbage may explain
+	if test, _ = testLeaks(flat, leaking, 1); !strings.Contains(test.Doubt(), "the heap could not be read") {
+		t.Errorf("slow growth: got %+v", test)
+	}
 	test, _ = testLeaks(flat, flat, 1)
 	if l := test.Growth[len(test.Growth)-1]; test.Doubt() != "" || l.UnreadHeap == "" || l.Smallest < leastBesideGarbage {
 		t.Errorf("no leak: got %+v", test)

@@ -48,8 +48,7 @@ type memoryTrend struct {
 //   - The heap of a JVM that is made to collect is full from the start. Its live data has to settle too.
 func judgeMemory(goal Goal, step Step, o Observation, i int) memoryTrend {
 	c := o.Containers[i]
-	from, to := constantPart(step.Load(goal.Scenario(step.Scenario)), step.Settle != nil)
-	m := trendOf(courseOf(Growth{Metric: metric.MemoryUse, Container: c.Container, Replica: c.Replica}, o, i).between(from, to), c)
+	m := goal.trendInSoak(step, o, i, MemoryLeak)
 	if m.Steady && step.Settle == nil && m.span() < leastWritten.Hours() {
 		m.Steady = false
 	}
@@ -60,8 +59,8 @@ func judgeMemory(goal Goal, step Step, o Observation, i int) memoryTrend {
 		return m
 	}
 	var ceiling float64
-	if live := liveDataOf(o, i); len(live.at) > 0 {
-		data, heap := trendOf(live.between(max(from, o.Warmup.Hours()), to), c), o.heapOf(c.Container)
+	if data := goal.trendInSoak(step, o, i, HeapLeak); len(data.at) > 0 {
+		heap := o.heapOf(c.Container)
 		ceiling, data.LiveData, data.Limit = float64(heap.Ceiling(c.MemoryLimit)), true, 0
 		if heap.Share > 0 {
 			data.Limit = scenarios.Bytes(fullHeap * ceiling)
@@ -123,15 +122,6 @@ func (s Step) requestToConfirm(container string) float64 {
 	return float64(s.Settings.Request(l))
 }
 
-func liveDataOf(o Observation, container int) (c course) {
-	for _, s := range o.Seconds {
-		if container < len(s.Containers) && s.Containers[container].LiveData != nil {
-			c.at, c.values = append(c.at, s.At.Hours()), append(c.values, float64(*s.Containers[container].LiveData))
-		}
-	}
-	return c
-}
-
 // heapOf is zero if the processes of the container showed none.
 func (o Observation) heapOf(container string) Heap {
 	for _, p := range o.Programs {
@@ -142,13 +132,15 @@ func (o Observation) heapOf(container string) Heap {
 	return Heap{}
 }
 
-// trendOf returns the trend of memory over hours. Its Level is 0 if there are too few samples.
-func trendOf(c course, use ContainerUse) memoryTrend {
-	m := memoryTrend{course: c, Unsettled: Unsettled{Metric: metric.MemoryUse, Container: use.Container, Limit: use.MemoryLimit}}
-	if len(c.at) < leastSamples {
-		return m
-	}
-	if t, known := c.trend(0); known {
+// trendInSoak returns the one trend of the memory or the heap of the container at index i, over the hours in which the
+// load was constant. The judge of leaks takes this trend too. Its Level is 0 if there are too few samples.
+func (g Goal) trendInSoak(step Step, o Observation, i int, kind LeakKind) memoryTrend {
+	from, to := constantPart(step.Load(g.Scenario(step.Scenario)), step.Settle != nil)
+	c := o.overHours(i, func(s Second) *float64 { return s.Containers[i].amount(kind) }).between(from, to)
+	use := o.Containers[i]
+	m := memoryTrend{course: c}
+	m.Unsettled = Unsettled{Metric: metric.MemoryUse, Container: use.Container, Limit: use.MemoryLimit}
+	if t, known := c.trend(0); known && len(c.at) >= leastSamples {
 		m.Level = slices.Max(c.last(0.25).values)
 		m.PerHour = t.slope
 		if band := t.noise * c.span() / 2; band > memoryNoise { // a trend is that of the later half
@@ -157,6 +149,17 @@ func trendOf(c course, use ContainerUse) memoryTrend {
 		m.Steady = t.steady && m.PerHour*c.span() > memoryNoise
 	}
 	return m
+}
+
+// overHits returns the trend for each hit. A rise by less than leastRise in the later half is noise.
+func (m memoryTrend) overHits(hitsPerHour, leastRise float64) (_ trend, known bool) {
+	if m.Level == 0 {
+		return trend{}, false
+	}
+	least := 2 * leastRise / m.span()
+	t := trend{slope: m.PerHour / hitsPerHour, noise: max(m.noise, least) / hitsPerHour}
+	t.steady = m.Steady && m.PerHour > least/2
+	return t, true
 }
 
 // growth puts the trend of the container at that index into the words of a verdict.

@@ -100,6 +100,7 @@ func TestCheck(t *testing.T) {
 // growingBy is a trial of so many seconds in which memory rises from 60Mi by so many Mi an hour.
 func growingBy(perHour float64, seconds int) trial.Trial {
 	t := comparableTrial(1, "ramp", 1, 10)
+	t.Observation.Containers[0].MemoryLimit = scenarios.GiB
 	for i := range seconds {
 		memory := scenarios.Bytes((60 + perHour*float64(i)/3600) * float64(scenarios.MiB))
 		t.Observation.Seconds = append(t.Observation.Seconds,
@@ -112,13 +113,16 @@ func growingBy(perHour float64, seconds int) trial.Trial {
 func TestCheckWarnsOfGrowth(t *testing.T) {
 	g := checkGoal()
 	g.Kind = Stored{Trials: fourTrials()}
-	trials, check := ran(t, g, growingBy(25, 600))
+	if _, check := ran(t, g, growingBy(25, 600)); check.Judgement == trial.Pass {
+		t.Error("growth that is fast enough for a leak has passed")
+	}
+	trials, check := ran(t, g, growingBy(19, 600))
 	if check.Judgement != trial.Pass || len(check.Findings) != 1 {
 		t.Fatalf("%s: %s %+v", check.Judgement, check.Why, check.Findings)
 	}
 	f := check.Findings[0]
 	if f.Rule != Growth || f.Error || f.Container != "app" || f.Trials[0] != trials[0].Number ||
-		!strings.Contains(f.Text, "25Mi") {
+		!strings.Contains(f.Text, "19Mi") {
 		t.Errorf("%+v", f)
 	}
 	_, check = ran(t, g, growingBy(30, 100))

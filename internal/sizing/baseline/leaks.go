@@ -23,13 +23,13 @@ func (g Goal) trialsBefore() []trial.Trial {
 func (g Goal) nextForLeaks(trials []trial.Trial, elapsed time.Duration) (trial.Step, bool) {
 	const aroundTrial = 30 * time.Second
 	others, _ := SplitOffLeakTest(trials)
-	step, isDue := g.dueLeakTrial(trials, isKind[Quick](g) || g.isAnswered(others))
+	step, isDue := g.dueLeakTrial(trials, g.isAnswered(others))
 	return step, isDue && elapsed+step.For+aroundTrial <= g.MaxTime
 }
 
 // dueLeakTrial returns the next trial of the leak test, or false if none is due. With onlyIfUrgent, the test begins
-// only for growth that would run out soon. That is enough for a first answer, and for a check that has failed already,
-// where such a leak may be the cause of the failure.
+// only for growth that would run out soon. That is enough for a check that has failed already, where such a leak may be
+// the cause of the failure. For a first answer, the test begins only for steady growth, which no warm-up explains.
 func (g Goal) dueLeakTrial(trials []trial.Trial, onlyIfUrgent bool) (trial.Step, bool) {
 	others, tested := SplitOffLeakTest(trials)
 	test := g.JudgeLeaks(trials, g.trialsBefore())
@@ -37,8 +37,11 @@ func (g Goal) dueLeakTrial(trials []trial.Trial, onlyIfUrgent bool) (trial.Step,
 	if test == nil || (!leaks && settled(others)) {
 		return trial.Step{}, false
 	}
-	isUrgent := func(l trial.Leak) bool { return l.Steady && l.RunsOutSoon() }
-	if onlyIfUrgent && !leaks && len(tested) == 0 && !slices.ContainsFunc(test.Growth, isUrgent) {
+	beginsTest := func(l trial.Leak) bool {
+		return l.Steady && (l.RunsOutSoon() || (!onlyIfUrgent && l.Trend == trial.Unclear))
+	}
+	isOptional := onlyIfUrgent || isKind[Quick](g)
+	if isOptional && !leaks && len(tested) == 0 && !slices.ContainsFunc(test.Growth, beginsTest) {
 		return trial.Step{}, false
 	}
 	return g.NextLeakTrial(trials, g.trialsBefore())
@@ -73,7 +76,7 @@ func (c *Check) findLeaks(g Goal, all []trial.Trial) (doubt string) {
 	_, tested := SplitOffLeakTest(all)
 	test := g.JudgeLeaks(all, g.trialsBefore())
 	_, leaks := test.Leak()
-	_, isDue := g.dueLeakTrial(all, isKind[Quick](g))
+	_, isDue := g.dueLeakTrial(all, false)
 	if t, found := lists.Find(tested, ranOutOfMemory); found && !leaks {
 		c.addFailure(g.isExcused(t), t)
 	}

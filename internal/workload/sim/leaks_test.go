@@ -101,8 +101,13 @@ func TestNoCheckPassesBesideGrowthThatItHadNoTimeToExplain(t *testing.T) {
 			}
 		}
 	}
-	_, first := checkAlone(t, baseline.Quick{}, healthyVersion(t, leaksBy(1200, 0)), 25*time.Minute)
-	if !first.FailsBy(baseline.Growth) {
-		t.Errorf("a first answer: %s: %s", first.Judgement, first.Why)
+}
+
+func TestAFirstAnswerFollowsUpSteadyGrowth(t *testing.T) {
+	for perHour, want := range map[float64]trial.Judgement{0: trial.Pass, 300: trial.Fail, 1200: trial.Fail} {
+		trials, first := checkAlone(t, baseline.Quick{}, healthyVersion(t, leaksBy(perHour, 0)), 25*time.Minute)
+		if first.Judgement != want || (len(trials) > 1) != (perHour > 0) {
+			t.Errorf("%.0fMi an hour: %s after %d trials: %s", perHour, first.Judgement, len(trials), first.Why)
+		}
 	}
 }

@@ -18,7 +18,7 @@ import (
 
 const (
 	maxWords   = 150
-	longestJob = 12 * time.Minute
+	longestJob = 15 * time.Minute
 	// marked is in the environment of each service and in each request, and must be in no output.
 	marked = "marked-as-private"
 )

@@ -51,6 +51,7 @@ func totals(all []ended) string {
 		return fmt.Sprintf("%d of %d", len(counted), len(among))
 	}
 	red := func(e ended) bool { return e.Exit != 0 }
+	green := func(e ended) bool { return e.Exit == 0 }
 	right := func(e ended) bool { return e.wrongVerdict(e.result) == "" }
 	placed := slices.DeleteFunc(of(leak), func(e ended) bool { return e.truth.where == "" })
 	namesPlace := func(e ended) bool {
@@ -68,12 +69,14 @@ func totals(all []ended) string {
 	text.WriteString("| | result | target |\n|---|---|---|\n")
 	for _, row := range [][]string{
 		{"harmless ones that are red", share(of(unchanged, harmless), red), "0"},
+		{"harmful ones that exit with 0", share(of(leak, tooLarge, onlyErrors), green), "0"},
+		{"results that exit with 3", share(all, func(e ended) bool { return e.Exit == 3 }), "0 on a quiet node"},
 		{"harmful ones that are red, with the right cause", share(of(leak, tooLarge, onlyErrors), right), "all"},
 		{"changes that fit, and say so", share(of(fits), right), "all"},
 		{"leaks with a known place that name it", share(placed, namesPlace), "9 in 10"},
 		{"leaks that name a wrong place", share(of(leak), namesWrongPlace), "0"},
 		{"outputs with the marked secret", share(all, func(e ended) bool { return e.ShowsSecret }), "0"},
-		{"median time: green; a leak; red with a diff; only errors", strings.Join(medians, ", "), "4m, 5m, 7m, 1m"},
+		{"median time: green; a leak; red with a diff; only errors", strings.Join(medians, ", "), "4m, 15m, 7m, 1m"},
 		{"the longest job", longest(all), longestJob.String()},
 	} {
 		fmt.Fprintf(&text, "| %s |\n", strings.Join(row, " | "))
