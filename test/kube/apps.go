@@ -3,6 +3,7 @@ package kube
 import (
 	"crypto/sha256"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -40,18 +41,20 @@ func (c *Cluster) App(t *testing.T, name string) {
 func (c *Cluster) LoadFolder(t *testing.T, name, folder string, without ...string) (image string) {
 	t.Helper()
 	top := repositoryRoot(t)
-	sources, err := filepath.Glob(filepath.Join(top, folder, "*"))
-	if err != nil {
-		t.Fatal(err)
-	}
 	hash := sha256.New()
 	hash.Write([]byte(strings.Join(without, " ")))
-	for _, path := range append(sources, filepath.Join(top, packScript)) {
+	add := func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
 		text, err := os.ReadFile(path)
-		if err != nil {
+		hash.Write(text)
+		return err
+	}
+	for _, source := range []string{folder, packScript} {
+		if err := filepath.WalkDir(filepath.Join(top, source), add); err != nil {
 			t.Fatal(err)
 		}
-		hash.Write(text)
 	}
 	image = fmt.Sprintf("localhost/oracle-%s:%.6x", name, hash.Sum(nil))
 	c.loading.Lock()
