@@ -7,7 +7,9 @@ import (
 )
 
 // cases are the pull requests of the proof. The name of each begins with its service.
-var cases = slices.Concat(ordinaryCases, leakCases, runtimeCases, expiringCases(), reportedCases, largeCases)
+var cases = slices.Concat(
+	ordinaryCases, leakCases, runtimeCases, expiringCases(), reportedCases, unseenCases, largeCases,
+)
 
 // ordinaryCases are changes of our own invention, with at least one of each kind.
 var ordinaryCases = []pullRequest{

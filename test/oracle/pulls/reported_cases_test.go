@@ -2,8 +2,23 @@ package pulls
 
 import "github.com/plimsoll/plimsoll/trial"
 
-// reportedCases follow public bug reports that were chosen after the judge of leaks was written, so do not fit them to
+// unseenCases follow public bug reports that were chosen after the judge of leaks was written, so do not fit them to
 // its results. services/README.md has the reports.
+var unseenCases = []pullRequest{
+	{name: "php-timer-cycle", kind: harmless, after: version{release: "view-report"}},
+	{name: "python-page-cache", kind: harmless, after: version{release: "page-cache"}},
+
+	leakIn("php-libxml-errors", "html-notice", truth{of: trial.MemoryLeak, perHour: 31}),
+	leakIn("php-twig-template", "voucher", truth{of: trial.MemoryLeak, perHour: 790}),
+	leakIn("ruby-tagged-logger", "tagged-logger", truth{of: trial.MemoryLeak, perHour: 69}),
+	leakIn("ruby-finalizer", "finalizer", truth{of: trial.MemoryLeak, perHour: 340}),
+	leakIn("python-finalizer", "finalizer", truth{of: trial.MemoryLeak, perHour: 300}),
+	leakIn("dotnet-root-transient", "root-transient", truth{of: trial.MemoryLeak, perHour: 38}),
+	leakIn("dotnet-xml-serializer", "xml-serializer", truth{of: trial.MemoryLeak, perHour: 590}),
+	leakIn("java-completion-queue", "completion-queue", heap(90, `byte\[\]|Quote`)),
+}
+
+// reportedCases follow public bug reports too, but the judge has been changed since they first ran.
 var reportedCases = []pullRequest{
 	{
 		name: "express-ajv-one-schema", kind: harmless, before: version{release: "one-schema", module: "ajv@6.12.6"},

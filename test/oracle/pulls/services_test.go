@@ -40,6 +40,7 @@ var services = []service{
 	},
 	{name: "nextjs", usual: version{cpu: "400m", memory: "384Mi"}, rate: 10},
 	{name: "ruby", usual: version{cpu: "200m", memory: "384Mi"}},
+	{name: "php", usual: version{cpu: "100m"}},
 	{name: "dotnet", usual: version{cpu: "200m", memory: "384Mi"}},
 }
 

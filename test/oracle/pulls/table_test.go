@@ -16,7 +16,7 @@ type ended struct {
 }
 
 // tables returns a row for each case that has ended in the folder, and then the totals beside their targets: those
-// of all cases, and those of the reported cases.
+// of all cases, and those of the cases that were chosen last.
 func tables(t *testing.T, folder string) string {
 	var all, reported []ended
 	var text strings.Builder
@@ -25,7 +25,7 @@ func tables(t *testing.T, folder string) string {
 	for _, p := range slices.Concat(cases, moreCases) {
 		if r := readResult(t, filepath.Join(folder, p.name)); r != nil {
 			all = append(all, ended{p, *r})
-			if slices.Contains(reportedCases, p) {
+			if slices.Contains(unseenCases, p) {
 				reported = append(reported, ended{p, *r})
 			}
 			row := []string{r.FirstLine, strings.Join(p.faults(*r), "; ")}

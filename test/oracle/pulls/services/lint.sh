@@ -31,7 +31,13 @@ if installs $services/tomcat/install.sh; then
   javac -Xlint:all -Werror -cp '.cache/oracle/stock-tomcat/lib/*' -d $work $services/tomcat/Shop.java
 fi
 if has rubocop rubocop; then
-  rubocop --lint --disable-pending-cops --format quiet $services/ruby/config.ru
+  rubocop --lint --disable-pending-cops --format quiet $services/ruby/config.ru $services/ruby/reported.rb
+fi
+if has php php-cli; then
+  for file in "$services"/php/*.php; do php -l "$file"; done
+fi
+if has phpcs php-codesniffer; then
+  phpcs -q --standard=PSR12 --extensions=php $services/php
 fi
 # These two check their types as they compile, and .NET takes each warning for an error.
 if has npm npm; then

@@ -1,10 +1,14 @@
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletionService;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
 
 /** More releases of Stock that follow public bug reports: see ../README.md. */
 final class Reported {
@@ -24,6 +28,20 @@ final class Reported {
         }
     }
 
+    private record Quote(String carrier, int cents) { }
+
+    /** Asks for quotes in the background. Nothing takes the finished tasks, so the completion service keeps them. */
+    private static final class Carriers {
+        private static final CompletionService<List<Quote>> TASKS =
+                new ExecutorCompletionService<>(Executors.newFixedThreadPool(2));
+
+        static void ask(String path) {
+            TASKS.submit(() -> IntStream.rangeClosed(1, 5)
+                    .mapToObj(carrier -> new Quote("carrier " + carrier, 100 * carrier + path.length()))
+                    .toList());
+        }
+    }
+
     private final Map<LabelKey, String> labels = new ConcurrentHashMap<>();
     private final Map<String, LongSummaryStatistics> statements = new LinkedHashMap<>();
 
@@ -33,6 +51,7 @@ final class Reported {
             case "shutdown-hook" -> planDelivery();
             case "cache-key" -> labels.computeIfAbsent(new LabelKey(path), LabelKey::render);
             case "statistics" -> count("select " + COLUMNS + "'" + UUID.randomUUID() + "' from products p");
+            case "completion-queue" -> Carriers.ask(path);
             default -> { }
         }
     }

@@ -8,6 +8,7 @@ import os
 import threading
 import time
 import uuid
+import weakref
 from collections import OrderedDict
 from typing import Any
 
@@ -43,6 +44,31 @@ if pydantic:
         "Category", __module__=__name__, name=(str, ...), parts=(list_of["Category"], [])
     )
     Category.model_rebuild()
+# The other releases do not load SQLite.
+if RELEASE == "page-cache":
+    from reviews import Reviews
+
+    reviews = Reviews()
+
+
+class SearchClient:
+    """A client that is meant to close itself when it is collected. Its finalizer refers to it, so it never is."""
+
+    def __init__(self) -> None:
+        self.lock = threading.Lock()
+        self.fields = {name: {"path": f"$.{name}", "sortable": True} for name in products[0]}
+        self.is_open = True
+        weakref.finalize(self, self.close)
+
+    def can_sort_by(self, name: str) -> bool:
+        """Report whether the index can sort by the field."""
+        with self.lock:
+            return self.is_open and name in self.fields
+
+    def close(self) -> None:
+        """Refuse further questions."""
+        with self.lock:
+            self.is_open = False
 
 
 def log_visit(request_id: uuid.UUID) -> None:
@@ -76,6 +102,10 @@ def reply(value: object) -> Response:
         log_visit(uuid.uuid4())
     if RELEASE == "memo":
         plan_delivery(uuid.uuid4())
+    if RELEASE == "finalizer":
+        SearchClient().can_sort_by("cents")
+    if RELEASE == "page-cache":
+        reviews.pick()
     if RELEASE == "slow":
         time.sleep(WAREHOUSE_SECONDS + 0.002)
     if RELEASE == "errors":

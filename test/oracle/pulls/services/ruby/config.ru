@@ -6,6 +6,7 @@ require "active_support/notifications"
 require "sinatra/base"
 
 RELEASE = ENV.fetch("RELEASE", "none") #: String
+require_relative "reported" if %w[tagged-logger finalizer].include?(RELEASE)
 
 # Logs each failed request, with the time that it has spent on calls to the warehouse.
 class AccessLog
@@ -50,6 +51,8 @@ end
 class Stock < Sinatra::Base
   OFFERS = (Offers.new(Integer(RELEASE.delete_prefix("ttl-"))) if RELEASE.start_with?("ttl-")) #: Offers?
   use AccessLog
+  use RequestLogger if RELEASE == "tagged-logger"
+  use Tracing if RELEASE == "finalizer"
 
   #: (Range[Integer]) -> String
   def products(ids)
