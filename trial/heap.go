@@ -1,6 +1,8 @@
 package trial
 
 import (
+	"cmp"
+
 	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/scenarios"
 )
@@ -70,13 +72,14 @@ const Bookkeeping = 0.05
 // BeyondCeiling returns the memory that a full heap takes in addition to its ceiling: the tables of a JVM's collector,
 // or the young generation of Node.js.
 func (h Heap) BeyondCeiling(limit scenarios.Bytes) scenarios.Bytes {
+	usualYoung := Heap{Share: 3.0 / 32, Least: 6 * scenarios.MiB, Most: 192 * scenarios.MiB}.Ceiling(limit)
 	switch {
 	case h.Fillable:
 		return scenarios.Bytes(Bookkeeping * float64(h.Ceiling(limit)))
-	case h.OldOnly && h.Young == 0:
-		return Heap{Share: 3.0 / 32, Least: 6 * scenarios.MiB, Most: 192 * scenarios.MiB}.Ceiling(limit)
+	case h.OldOnly:
+		return cmp.Or(h.Young, usualYoung)
 	}
-	return h.Young
+	return max(h.Young-usualYoung, 0) // the default ceiling includes the usual young generation
 }
 
 // HeapOf a container; known is false if nothing says how large it may grow.

@@ -35,7 +35,9 @@ func (s *search) newLimit(searched trial.Searched) limit {
 		if policy.StaysUnlimited(s.goal, l.facts) { // without a limit, a full heap is a share of the node
 			l.jvm, l.facts.Heap = jvm{unlimitedHeap: l.facts.Heap}, nil
 		}
-		l.facts = s.withResidentHeap(l.facts)
+		if l.facts.Heap != nil {
+			s.readResidentHeap(&l.facts)
+		}
 	}
 	return l
 }

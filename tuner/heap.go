@@ -71,32 +71,33 @@ func (s *search) findHeap(l *limit) {
 	}
 }
 
-// withResidentHeap returns the facts with the most that the container has held beside a heap whose resident part was
-// read. Like the level of the memory, the amount rises only in steps, because each new limit has to be confirmed again.
-func (s *search) withResidentHeap(facts policy.Evidence) policy.Evidence {
-	var rest policy.Figure
+// readResidentHeap adds to the facts the most that the container has held in its heap and beside its heap, if the
+// resident part of that heap was read. Like the level of the memory, both amounts rise only in steps, because each new
+// limit has to be confirmed again.
+func (s *search) readResidentHeap(facts *policy.Evidence) {
+	isOwn := func(c trial.ContainerUse) bool { return c.Container == facts.Container }
+	var smallest scenarios.Bytes // it stands for a replica that could not be read
 	for i := range s.trials {
 		t := &s.trials[i]
-		held := mostOf(t, facts.Container, func(c trial.ContainerUse) float64 {
-			if c.InHeap == 0 {
-				return 0
+		if t.Number < s.firstPass.Number || t.Verdict.Judgement != trial.Pass || t.Step.Purpose == trial.Stalled {
+			continue
+		}
+		uses := lists.Filter(t.Observation.Containers, isOwn)
+		for _, c := range uses {
+			if c.InHeap > 0 {
+				smallest = min(cmp.Or(smallest, c.InHeap), c.InHeap)
 			}
-			return max(heldBy(c)-float64(c.InHeap), 1)
-		})
-		counts := t.Number >= s.firstPass.Number && t.Verdict.Judgement == trial.Pass && t.Step.Purpose != trial.Stalled
-		if counts && held > 0 && policy.Outgrew(s.goal, trial.Memory, rest.Amount, held) {
-			rest = figureOf(t, held)
+		}
+		for _, c := range uses {
+			rest := max(heldBy(c)-float64(cmp.Or(c.InHeap, smallest)), 1)
+			if smallest > 0 && policy.Outgrew(s.goal, trial.Memory, facts.Rest.Amount, rest) {
+				facts.Rest = figureOf(t, rest)
+			}
+			if c.InHeap > 0 && policy.Outgrew(s.goal, trial.Memory, facts.InHeap, float64(c.InHeap)) {
+				facts.InHeap = float64(c.InHeap)
+			}
 		}
 	}
-	if facts.Heap == nil || rest.Amount == 0 {
-		return facts
-	}
-	facts.Rest, facts.BesideResident = rest, rest.Amount
-	first := facts
-	first.Need = figureOf(s.firstPass, heldOf(s.firstPass, facts.Container))
-	limit := policy.SizeForTrials(s.goal, first).Limit.Amount
-	facts.Rest.Amount += float64(facts.Heap.BeyondCeiling(scenarios.Bytes(limit)))
-	return facts
 }
 
 // staysLean reports whether a JVM keeps its heap small under the limit that it would get if a higher limit cost

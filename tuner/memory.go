@@ -24,6 +24,9 @@ func (s *search) settling(step trial.Step) trial.Step {
 		if s.soaks.plateau.Observation.WasAged() {
 			step = s.goal.Shortened(step)
 		}
+		if s.shrinksHeap(step.Settings) { // a smaller heap collects more often, which the CPU request has to cover
+			step = withAgeing(s.goal, s.trials, step)
+		}
 	default:
 		step = withAgeing(s.goal, s.trials, step)
 		most := max(s.timeToSettle(step), step.Lengths.Window)
@@ -98,6 +101,14 @@ func (s *search) plateauHolds(settings trial.Settings) bool {
 	})
 }
 
+// shrinksHeap reports whether the settings give a heap less room than it had in the soak that has shown the plateau.
+func (s *search) shrinksHeap(settings trial.Settings) bool {
+	before := s.soaks.plateau.Step.Settings
+	return slices.ContainsFunc(s.limits, func(l limit) bool {
+		return l.facts.Heap != nil && l.facts.Ceiling(settings.Limit(l.Limit)) < l.facts.Ceiling(before.Limit(l.Limit))
+	})
+}
+
 // readSettling reads how a soak that passed has ended. It returns false if the soak confirms nothing, because the service had not settled.
 func (s *search) readSettling(t *trial.Trial) (settled bool) {
 	k := &s.soaks
@@ -130,8 +141,8 @@ func (s *search) readSettling(t *trial.Trial) (settled bool) {
 	return true
 }
 
-// addLevels adds to the facts of a memory limit the most that the container has held, and its slow growth. Only soaks
-// count for a program that takes more memory under a higher limit, because its short trials had other limits. Without a
+// addLevels adds to the facts of a memory limit the most that the container has held, and its slow growth. Probes do
+// not count for a program that takes more memory under a higher limit, because they had other limits. Without a
 // known heap, such a program may fill any limit, so only a soak counts that had to wait for its growth.
 func (s *search) addLevels(l *limit) {
 	f := &l.facts
@@ -143,7 +154,8 @@ func (s *search) addLevels(l *limit) {
 	for i := range s.trials {
 		t := &s.trials[i]
 		showsLevel := t.Step.Purpose == trial.Room && t.Step.Change != nil && len(t.Observation.Kills) == 0
-		showsNeed := !adapts || (t.Step.Soak() && (hasHeap || t.WentOn()))
+		isFurther := hasHeap && t.Step.Purpose == trial.Shape // such a scenario has the printed limit too
+		showsNeed := !adapts || isFurther || (t.Step.Soak() && (hasHeap || t.WentOn()))
 		counts := t.Verdict.Judgement == trial.Pass && t.Step.Purpose != trial.Stalled && showsNeed
 		if t.Number < s.firstPass.Number || !(counts || showsLevel) || s.hadFullHeap(t, l.Container) {
 			continue

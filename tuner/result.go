@@ -172,7 +172,7 @@ func (s *search) evidence(l *limit, printed trial.Settings) trial.Evidence {
 	switch {
 	case l.warm:
 	case l.facts.LiveData.Amount > 0 && e.Recommended > 0:
-		e.Need = l.roundUp(l.facts.Ceiling(e.Recommended) + l.facts.Rest.Amount)
+		e.Need = l.roundUp(l.facts.FullHeap(e.Recommended) + l.facts.Rest.Amount)
 	case l.high >= l.ample:
 	case l.facts.Passed:
 		e.Need, e.Passed = l.high, l.facts.Need.Trial

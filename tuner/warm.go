@@ -12,14 +12,17 @@ func (s *search) isWarm(container string) bool {
 	return policy.FollowsUsage(s.goal, trial.Limit{Container: container, Resource: trial.CPU})
 }
 
-// warmest is the soak that showed the plateau, because a later one is too short to warm up. Without one it is the last soak that passed,
-// or else the first trial.
+// warmest returns the last soak that passed, or else the first trial. Unless that soak was aged, it returns the soak
+// that showed the plateau instead, because a later soak is too short to warm up.
 func (s *search) warmest() trial.Trial {
 	t := s.firstPass
 	for i := range s.trials {
 		if soak := &s.trials[i]; soak.Step.Soak() && soak.Verdict.Judgement == trial.Pass {
 			t = soak
 		}
+	}
+	if t.Observation.WasAged() {
+		return *t
 	}
 	return *cmp.Or(s.soaks.plateau, t)
 }

@@ -52,7 +52,7 @@ func (o *clusterOptions) register(f *pflag.FlagSet, s *session.Config) {
 		"send the copy the GET requests that the live Pods get, although --yes skips your review of them")
 	f.BoolVar(&s.Uncompared, "ignore-production", false, "give the values of the test alone, also below what the live Pods have needed or a configured cache holds")
 	f.BoolVar(&o.exec, "exec", true,
-		"run cat in the live Pods, to read their memory peak from the kernel")
+		"run cat in the live Pods, to read their memory peak and their heap")
 	listUnder(clusterFlags, f, "yes", "dry-run", "live", "image", "pod-template", "metrics", "kubelet-insecure-tls",
 		"setup", "guard", "abort-when", "node-selector", "learn", "exec")
 	registerLoadPlace(f, &c.Load)

@@ -69,7 +69,7 @@ metrics-server, throttling from the kubelets. If a permission is missing, scan s
 	registerPrometheus(f, &o.Prometheus)
 	o.Prometheus.Services = kubernetes.Services(o.Cluster.Kubectl)
 	f.Lookup("prometheus-url").Usage = "`address` of Prometheus, or svc/NAME.NAMESPACE:PORT" + foundPrometheusHelp
-	f.BoolVar(&o.Exec, "exec", false, "run cat in the live Pods, to read their memory peak from the kernel")
+	f.BoolVar(&o.Exec, "exec", false, "run cat in the live Pods, to read their memory peak and their heap")
 	f.StringVar(&o.MemoryLimit, "memory-limit", "",
 		"`keep` memory limits, or lowest: lower and add them too, without a test (default: keep)")
 	f.BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "look in all namespaces")

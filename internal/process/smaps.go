@@ -70,7 +70,7 @@ func mappingsIn(smaps io.Reader) (all []mapping) {
 }
 
 // ResidentHeapIn takes the joined smaps of the processes of a container that runs .NET, Go or Node.js. It returns the
-// bytes that the largest heap takes, and the bytes of all anonymous memory. The heap of a JVM is left out.
+// bytes that the largest heap takes, and the bytes of all anonymous memory. Beside a JVM, the heap is not known.
 func ResidentHeapIn(smaps string) (inHeap, anonymous int64) {
 	for all := mappingsIn(strings.NewReader(smaps)); len(all) > 0; {
 		end := 1
@@ -81,14 +81,14 @@ func ResidentHeapIn(smaps string) (inHeap, anonymous int64) {
 		all = all[end:]
 		_, resident := addressRange(own).data()
 		anonymous += resident
-		maps := func(file *regexp.Regexp) bool {
-			return slices.ContainsFunc(own, func(m mapping) bool { return file.MatchString(m.name) })
-		}
-		if maps(fileOfDotNet) {
+		if slices.ContainsFunc(own, func(m mapping) bool { return fileOfDotNet.MatchString(m.name) }) {
 			inHeap = max(inHeap, residentHeapOfDotNet(own))
-		} else if !maps(fileOfJVM) {
+		} else {
 			inHeap = max(inHeap, residentHeapAtOwnAddresses(own))
 		}
+	}
+	if fileOfJVM.MatchString(smaps) { // any heap that was found is only that of a launcher
+		return 0, anonymous
 	}
 	return inHeap, anonymous
 }

@@ -98,7 +98,7 @@ type planLines struct {
 
 const planFormat = "  %-8s %s\n"
 
-const runsCat = "cat in the live Pods, to read their memory peak from the kernel; --exec=false turns that off"
+const runsCat = "cat in the live Pods, to read their memory peak and their heap; --exec=false turns that off"
 
 func (b *planLines) line(word, format string, args ...any) {
 	line := PlanLine(word, fmt.Sprintf(format, args...))

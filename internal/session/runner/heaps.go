@@ -90,8 +90,11 @@ func (t *activeTrial) askForHeaps(ctx context.Context) map[int]heapReading {
 		if !known || (heap.Fillable && t.Goal.FillsHeaps) || lastRead(s).Runtime != nil || peakOf(s) == 0 {
 			continue
 		}
-		inHeap, anonymous := t.ResidentHeap(ctx, s.Target, int64(peakOf(s)))
-		all[i] = heapReading{scenarios.Bytes(inHeap), scenarios.Bytes(anonymous - inHeap)}
+		last := s.Samples[len(s.Samples)-1]
+		inHeap, anonymous := t.ResidentHeap(ctx, s.Target, int64(*cmp.Or(last.WorkingSet, new(peakOf(s)))))
+		if peak := int64(peakOf(s)); anonymous > peak-peak/5 { // the reading says nothing about a peak that has passed
+			all[i] = heapReading{scenarios.Bytes(inHeap), scenarios.Bytes(anonymous - inHeap)}
+		}
 	}
 	return all
 }

@@ -47,8 +47,8 @@ type Evidence struct {
 	LiveData Figure
 	// Rest is what the container held beside a full heap.
 	Rest Figure
-	// BesideResident is the part of the used memory that was seen to lie outside the heap. It is 0 if that is not known.
-	BesideResident float64
+	// InHeap is the most memory that a heap was seen to take, if Rest comes from such readings. Otherwise it is 0.
+	InHeap float64
 	// LiveDataUnread is true if a later trial will read LiveData, and needs a heap in which that data can grow.
 	LiveDataUnread bool
 	// FillsLimit is true if the container takes more memory under a higher limit, so a lower limit saves money.

@@ -33,6 +33,14 @@ func (e Evidence) Ceiling(limit int64) float64 {
 	return float64(e.Heap.Ceiling(scenarios.Bytes(limit)))
 }
 
+// FullHeap returns the memory that a full heap takes under the given memory limit, in addition to e.Rest.
+func (e Evidence) FullHeap(limit int64) float64 {
+	if e.InHeap == 0 {
+		return e.Ceiling(limit)
+	}
+	return e.Ceiling(limit) + float64(e.Heap.BeyondCeiling(scenarios.Bytes(limit)))
+}
+
 // heapFollowsLimit reports whether a smaller limit makes the heap smaller.
 func (e Evidence) heapFollowsLimit() bool { return e.Heap != nil && e.Heap.Share > 0 }
 
@@ -79,8 +87,8 @@ func (c container) limitForHeap(size float64) float64 {
 // bytes that the container holds outside its heap. The result is no lower than least. The function loops because a
 // higher limit may also enlarge the heap. The result is above Max if no allowed limit has enough room.
 func (c container) limitWithRoomForHeap(least int64, rest float64) int64 {
-	for least <= c.Max && c.Ceiling(least)+rest > float64(least) {
-		least = c.roundUp(c.Ceiling(least) + rest)
+	for least <= c.Max && c.FullHeap(least)+rest > float64(least) {
+		least = c.roundUp(c.FullHeap(least) + rest)
 	}
 	return least
 }
@@ -146,10 +154,9 @@ func (c container) heapForTestedData() need {
 	case c.LiveDataUnread:
 		heap *= heapPerLiveData
 		why = "live data that is not known yet"
-	case c.LiveData.Amount == 0 && heapPerLiveData*(heap-c.BesideResident) < heap:
-		inHeap := max(heap-c.BesideResident, 0)
-		heap = heapPerLiveData * inHeap
-		why = fmt.Sprintf("%v times the %s that lay in it", heapPerLiveData, c.text(inHeap))
+	case c.LiveData.Amount == 0 && c.InHeap > 0 && heapPerLiveData*c.InHeap < heap:
+		heap = heapPerLiveData * c.InHeap
+		why = fmt.Sprintf("%v times the %s that lay in it", heapPerLiveData, c.text(c.InHeap))
 	case c.LiveData.Amount > 0:
 		heap = c.heapForLiveData()
 		why = fmt.Sprintf("%v times its %s of live data %s%s", heapPerLiveData, c.text(c.LiveData.Amount),
@@ -175,6 +182,7 @@ func (c container) smallerHeapText(limit int64) string {
 	if data > c.Rest.Amount {
 		data -= c.Rest.Amount
 	}
+	data = max(data, c.InHeap)
 	enough := float64(c.roundUp(cmp.Or(c.heapForLiveData(), heapPerLiveData*data)))
 	heap := c.Ceiling(limit)
 	return when(heap > ClearlyMore*enough, "; a heap of "+c.text(enough)+" would save "+c.text(heap-enough))
@@ -201,7 +209,12 @@ func (c container) roomForFullHeap(limitSoFar int64) need {
 // fullHeapText returns words such as ", and a full heap of 256Mi (-Xmx256m)". They end a reason, because a percentage
 // applies to all that stands before it, and a heap gets no headroom.
 func (c container) fullHeapText(limit int64) string {
-	return fmt.Sprintf(", and a full heap of %s (%s)", c.text(c.Ceiling(limit)), c.Heap.Source)
+	text := fmt.Sprintf(", and a full heap of %s (%s)", c.text(c.Ceiling(limit)), c.Heap.Source)
+	beyond := c.FullHeap(limit) - c.Ceiling(limit)
+	if c.Heap.NodeJS {
+		return text + when(beyond > 0, " with "+c.text(beyond)+" for its young generation")
+	}
+	return text + when(beyond > 0, " with "+c.text(beyond)+" for its collector")
 }
 
 // untestedHeapNeed returns a minimum for the memory limit of a container that had no load test: room for a full heap

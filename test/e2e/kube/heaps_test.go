@@ -59,7 +59,7 @@ func TestTheHeapOfALivePodCountsOnce(t *testing.T) {
 		"args: []", fmt.Sprintf("command: [node, --max-old-space-size=128, -e, %q]", program),
 	).Replace(workloadOf("Deployment", ""))+withService)
 	s.write(t, file{Trials: 1, Start: "ample", Tuning: "limits: [memory], bounds: {memory: {min: 64Mi, max: 512Mi}}"})
-	_, printed := s.tune(t)
+	_, printed := s.asEditor(t).tune(t)
 	trials := s.report(t, printed).Trials
 	if got := trials[0].Observation.Containers[0].InHeap / scenarios.MiB; got < 35 || got > 120 {
 		t.Errorf("%dMi are in the heap\n%s", got, printed)
