@@ -388,19 +388,23 @@ func TestTheLabelForHostsStartsANewTest(t *testing.T) {
 	})
 }
 
-// verify exits with 3 if it is too early to tell, which is no failure.
+// verify exits with 3 if it is too early to tell, which is no failure, and also if it could not measure.
 func TestTheWeeklyJobRunsEachCommandWhateverTheOneBeforeHasFound(t *testing.T) {
 	weekly := ci.Pipeline{Test: ci.Test{Mode: ci.Weekly, Namespace: "shop"}, Arguments: " -n shop"}
-	for failing, code := range map[string]int{"verify": 0, "scan": 1} {
+	for _, c := range []struct {
+		failing, verdict string
+		code             int
+	}{{"verify", "too_early", 0}, {"verify", "not_known", 1}, {"scan", "", 1}} {
 		r := newPullRequest(t, 0)
-		ending := `|| { [ "$1" != ` + failing + ` ] || exit 3; exit 0; }`
+		printed := `echo '{"workloads": [{"verdict": "` + c.verdict + `"}]}'`
+		ending := `|| { [ "$1" != ` + c.failing + ` ] || { ` + printed + `; exit 3; }; exit 0; }`
 		program := strings.Replace(recordingProgram, "|| exit 0", ending, 1)
 		if err := os.WriteFile(r.Program, []byte(program), 0o755); err != nil {
 			t.Fatal(err)
 		}
 		runJob(t, r, "github", weekly, 2, "needs the secret PLIMSOLL_KUBECONFIG")
 		r.Secrets = map[string]string{"PLIMSOLL_KUBECONFIG": "made up"}
-		runJob(t, r, "github", weekly, code, "verify --all -n shop", "scan -n shop --before-apply",
+		runJob(t, r, "github", weekly, c.code, "verify --all -n shop", "scan -n shop --before-apply",
 			"--to . --allow untested --pull-request --branch-prefix plimsoll/shop --max-changes 20")
 	}
 }

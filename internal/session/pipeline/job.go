@@ -8,12 +8,14 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"slices"
 	"strings"
 
 	"github.com/plimsoll/plimsoll/internal/ci"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
+	"github.com/plimsoll/plimsoll/internal/production"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
@@ -167,7 +169,7 @@ func (j *Job) weekly(ctx context.Context) (int, error) {
 	var failed []string
 	for _, name := range []string{"VERIFY", "SCAN", "APPLY"} {
 		code := codeOf(program(ctx, "sh", "-c", "exec "+os.Getenv(name)))
-		if isTooEarly := name == "VERIFY" && code == notMeasured; code != 0 && !isTooEarly {
+		if mayWait := name == "VERIFY" && code == notMeasured && isTooEarly(ctx); code != 0 && !mayWait {
 			failed = append(failed, strings.ToLower(name))
 		}
 	}
@@ -175,4 +177,15 @@ func (j *Job) weekly(ctx context.Context) (int, error) {
 		j.Say("Read the output of: " + strings.Join(failed, " ") + ". Add a flag that it names in the pipeline.")
 	}
 	return min(len(failed), 1), nil
+}
+
+// isTooEarly reports whether verify has exited with 3 only because a change is too young to be judged. Any other cause,
+// such as a Prometheus that is down, has to turn the job red.
+func isTooEarly(ctx context.Context) bool {
+	verify := exec.CommandContext(ctx, "sh", "-c", "exec "+os.Getenv("VERIFY")+" --output json")
+	printed, _ := verify.Output() // the error is the exit code
+	var batch production.Batch
+	isUnknown := func(v production.Verified) bool { return v.Verdict == production.Unknown }
+	return json.Unmarshal(printed, &batch) == nil && len(batch.Unread) == 0 &&
+		!slices.ContainsFunc(batch.Workloads, isUnknown)
 }
