@@ -66,11 +66,16 @@ func (r *run) tryAbovePeak(ctx context.Context, result *trial.Step) (*trial.Tria
 		step.FullHeaps = last.Step.FullHeaps
 		step = goal.OnWarmReplicas(step)
 	}
-	t, err := trial.RunTrial(ctx, goal, step.HeldTo(values.Standard), len(r.contents.Trials)+1, r, r.bed.Clock)
-	if err != nil {
-		return nil, err
+	for repeats := 0; ; repeats++ {
+		t, err := trial.RunTrial(ctx, goal, step.HeldTo(values.Standard), len(r.contents.Trials)+1, r, r.bed.Clock)
+		if err != nil {
+			return nil, err
+		}
+		err = r.record(event.TrialEnded{Trial: t, Next: result})
+		if err != nil || ctx.Err() != nil || !t.OnBusyMachine() || repeats == trial.BusyRepeats {
+			return &t, err
+		}
 	}
-	return &t, r.record(event.TrialEnded{Trial: t, Next: result})
 }
 
 // leftWarmReplicas reports whether the replicas of the trial still run, and have the limits of the settings.

@@ -25,6 +25,8 @@ type review struct {
 	historyFailure string
 	// rareFailure says how a rare request has failed at the values, or is empty.
 	rareFailure string
+	// unjudgedAbovePeak says why the trial above the peak rate was inconclusive, or is empty.
+	unjudgedAbovePeak string
 	// addedPods is how many more Pods the HPA would have run with the values.
 	addedPods int
 	// lacksAdviceSoak is true if an error has ended the soak with other settings of the runtimes.
@@ -40,6 +42,11 @@ func (r *run) reviewValues(ctx context.Context, trials []trial.Trial, values *tr
 		return v
 	}
 	v.historyFailure = r.evidence.HistoryFailure
+	if last := len(trials) - 1; last >= 0 && trials[last].Step.Purpose == trial.Scaling {
+		if above := trials[last].Verdict; above.Judgement == trial.Inconclusive {
+			v.unjudgedAbovePeak = above.Why
+		}
+	}
 	values.OnlyTested = slices.ContainsFunc(values.Parts, func(p trial.Result) bool { return p.OnlyTested })
 	if len(r.members) == 0 {
 		addDrift(r.goal(), trials, values)

@@ -12,6 +12,7 @@ func doubts() []func(review) string {
 		review.productionNeedsMore,
 		review.historyIsUnread,
 		review.rareRequestHasFailed,
+		review.peakIsUntested,
 		review.productionCostsMore,
 		review.hpaWouldAddPods,
 		review.adviceIsUntested,
@@ -42,6 +43,15 @@ func (v review) historyIsUnread() string {
 
 // rareRequestHasFailed returns a reason if a rare request, which had worked with generous limits, fails at the values.
 func (v review) rareRequestHasFailed() string { return v.rareFailure }
+
+// peakIsUntested returns a reason if the trial above the peak rate could not be judged. The replicas and the target of
+// the HPA rest on that trial.
+func (v review) peakIsUntested() string {
+	if v.unjudgedAbovePeak == "" {
+		return ""
+	}
+	return "the values passed, but the load above the peak could not be judged: " + v.unjudgedAbovePeak
+}
 
 // productionCostsMore returns a reason if a request costs more in production than it did in the trials.
 func (v review) productionCostsMore() string {

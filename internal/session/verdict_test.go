@@ -34,6 +34,7 @@ func TestEachDoubtTakesBackAConfirmation(t *testing.T) {
 	cases := map[string]review{
 		"the live Pods use more":   {live: live.Review{Doubt: "the live Pods use more"}, addedPods: 2},
 		"be read: it timed out":    {historyFailure: "it timed out"},
+		"be judged: it is busy":    {unjudgedAbovePeak: "it is busy"},
 		"GET /export fails":        {rareFailure: "GET /export fails"},
 		"because of the routes":    {cost: &trial.Production{Cause: "routes"}},
 		"up to 2 Pods more":        {addedPods: 2},

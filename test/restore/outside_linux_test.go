@@ -25,6 +25,9 @@ func newOutside(t *testing.T, player *player) *outside {
 	mux := http.NewServeMux()
 	mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusOK) })
 	mux.HandleFunc("/api/v1/query", o.query)
+	mux.HandleFunc("/api/v1/query_range", func(w http.ResponseWriter, _ *http.Request) { // it has no history
+		_, _ = fmt.Fprint(w, `{"status": "success", "data": {"resultType": "matrix", "result": []}}`)
+	})
 	o.Server = httptest.NewServer(mux)
 	t.Cleanup(o.Close)
 	return o

@@ -81,7 +81,9 @@ func (c *Collector) ReadBeforeTrials(ctx context.Context, command runlog.Command
 	history := c.source.ReadHistory(ctx, c.tested.File.Workload)
 	c.addHistory(history, command)
 	if !c.source.Discovery.Found { // nobody has asked for a Prometheus that was only found in the cluster
-		c.HistoryFailure = cmp.Or(history.Failed[trial.Memory], history.Failed[trial.CPU])
+		for _, l := range c.tested.Goal.Limits {
+			c.HistoryFailure = cmp.Or(c.HistoryFailure, history.Failed[l.Resource])
+		}
 	}
 	return history
 }

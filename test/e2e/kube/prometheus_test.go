@@ -49,6 +49,9 @@ func (s site) swiftly(t *testing.T) []string {
 	w := &swift{site: s, samples: map[cell][]observer.Sample{}}
 	mux := http.NewServeMux()
 	mux.HandleFunc("/api/v1/query", w.query)
+	mux.HandleFunc("/api/v1/query_range", func(w http.ResponseWriter, _ *http.Request) { // it has no history
+		_, _ = fmt.Fprint(w, `{"status": "success", "data": {"resultType": "matrix", "result": []}}`)
+	})
 	w.Server = httptest.NewServer(mux)
 	ctx, stop := context.WithCancel(context.WithoutCancel(t.Context()))
 	var sampling sync.WaitGroup
