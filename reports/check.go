@@ -49,11 +49,12 @@ func addCheck(d *document.Document, r Run) {
 		d.Why = append(d.Why, "This check does not look for slow leaks. The check of a release does, and so does tune.")
 	}
 	var spare []string
-	leak, leaks := c.LeakTest.Leak()
+	_, leaks := c.LeakTest.Leak()
+	isLeak := func(f baseline.Finding) bool { return f.Rule == baseline.Growth && f.Error }
 	for i, f := range c.Findings {
 		switch {
 		case f.Rule == baseline.Regression, f.Error && i == 0: // the table or the verdict has it
-		case leaks && f.Text == leak.String(): // so has the line on the leak
+		case leaks && i == slices.IndexFunc(c.Findings, isLeak): // so has the line on the leak
 		case f.Shared:
 			d.Facts = append(d.Facts, "The base version has this risk too: "+clean(f.Text)+".")
 		case f.Error:

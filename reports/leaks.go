@@ -7,6 +7,7 @@ import (
 
 	"github.com/plimsoll/plimsoll/internal/display/document"
 	"github.com/plimsoll/plimsoll/internal/display/units"
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/sizing/baseline"
 	"github.com/plimsoll/plimsoll/trial"
 )
@@ -62,11 +63,20 @@ func leakLine(r Run) string {
 	return clean(noLeakLine(r, test))
 }
 
+// growsHarmlessly reports whether a series of a passed leak test is not flat.
+func growsHarmlessly(l trial.Leak) bool {
+	return l.Trend == trial.Slow || (l.Kind.IsMemory() && l.Steady && !l.Reused && l.After > 0)
+}
+
 // noLeakLine returns the sentences that say how many requests a leak test has sent, and what it could have seen.
 func noLeakLine(r Run, test *trial.LeakTest) string {
 	text := fmt.Sprintf("No leak showed in %d requests", test.Hits)
-	if slices.ContainsFunc(test.Growth, func(l trial.Leak) bool { return l.Trend == trial.Slow }) {
+	switch l, grows := lists.Find(test.Growth, growsHarmlessly); {
+	case grows && l.PerHit < l.After:
 		text = fmt.Sprintf("It grew no faster than the base version in %d requests", test.Hits)
+	case grows:
+		text = fmt.Sprintf("Its memory grew by %s an hour, which is too slow for a leak, in %d requests",
+			l.Kind.Text(l.PerHour), test.Hits)
 	}
 	if test.Speedup >= 1.5 {
 		text += fmt.Sprintf(", sent %.0f times as fast", test.Speedup)
@@ -81,6 +91,9 @@ func noLeakLine(r Run, test *trial.LeakTest) string {
 	if slices.ContainsFunc(test.Growth, func(l trial.Leak) bool { return l.Reused }) {
 		all = append(all, "Its memory grew at first, but later requests reused that memory, as with a cache.")
 	}
+	if test.RanOut {
+		all = append(all, "A burst was too fast for it, and it was killed. The test was repeated more slowly.")
+	}
 	ofKind := map[trial.LeakKind]trial.Leak{}
 	for _, l := range test.Growth {
 		if l.Container == mainContainer(r) {
@@ -94,7 +107,9 @@ func noLeakLine(r Run, test *trial.LeakTest) string {
 	} else {
 		all = append(all, "The test would have seen "+smallest(trial.MemoryLeak)+" an hour.")
 	}
-	all = append(all, unreadHeapLine(ofKind[trial.MemoryLeak]))
+	for _, l := range test.Growth {
+		all = lists.AppendNew(all, unreadHeapLine(l))
+	}
 	if slices.Contains(test.UnreadProcesses, mainContainer(r)) {
 		all = append(all, "Descriptors, threads and connections were not counted, because its processes are hidden.")
 	}

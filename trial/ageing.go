@@ -147,8 +147,17 @@ func (g Goal) SlowGrowth(soak Trial, container string) float64 {
 	if soak.Observation.WasAged() && !soak.WentOn() {
 		return min(soak.Observation.Aged.Growth[container], LeastLeak)
 	}
-	run := podRun{soak}
-	return min(run.steadyGrowthOf(container)*g.hitsPerHour(run), LeastLeak)
+	var most float64
+	for i, c := range soak.Observation.Containers {
+		m := g.trendInSoak(soak.Step, soak.Observation, i, HeapLeak)
+		if m.Level == 0 {
+			m = g.trendInSoak(soak.Step, soak.Observation, i, MemoryLeak)
+		}
+		if c.Container == container && m.Steady {
+			most = max(most, m.PerHour)
+		}
+	}
+	return min(most, LeastLeak)
 }
 
 // takeStartOf copies the figures of the start from the observation in which the same replicas were started.

@@ -154,8 +154,9 @@ func courseOf(g Growth, o Observation, i int) course {
 // overHours returns a figure from the end of the warm-up until the container at index i is killed. i may be -1.
 func (o Observation) overHours(i int, read func(Second) *float64) (c course) {
 	end := time.Duration(math.MaxInt64)
+	isAny := func(KillKind) bool { return true } // a new worker starts small too
 	if i >= 0 {
-		for _, k := range killsOf(o.Kills, o.Containers[i].Container, o.Containers[i].Replica, endsContainer) {
+		for _, k := range killsOf(o.Kills, o.Containers[i].Container, o.Containers[i].Replica, isAny) {
 			end = min(end, k.At-beforeKill)
 		}
 	}

@@ -261,7 +261,7 @@ func (j *judging) usedUpAtMax() string {
 	return found.text
 }
 
-// whyPassed names the SLO nearest its bound, and growth found or not ruled out.
+// whyPassed names the SLO nearest its bound, and growth that was found.
 func (j *judging) whyPassed() string {
 	why, most := "every SLO met", -1.0
 	if j.step.Standard.open() {
@@ -272,12 +272,8 @@ func (j *judging) whyPassed() string {
 			why, most = "every SLO met; "+marginText(m.Margin), *m.Ratio
 		}
 	}
-	for _, trend := range []Trend{Grows, Unclear} {
-		for _, g := range j.growth {
-			if g.Trend == trend && (trend == Grows || g.Metric == metric.MemoryUse) {
-				return why + "; " + g.Why
-			}
-		}
+	if g, found := lists.Find(j.growth, func(g Growth) bool { return g.Trend == Grows }); found {
+		return why + "; " + g.Why
 	}
 	if j.o.Settled && j.step.Settle != nil && j.step.Settle.Sizing {
 		why += "; it had settled after " + units.Time((j.o.Warmup + j.o.Window).Round(time.Second))

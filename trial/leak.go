@@ -1,9 +1,9 @@
 package trial
 
 import (
+	"cmp"
 	"fmt"
 	"math"
-	"slices"
 	"time"
 
 	"github.com/plimsoll/plimsoll/internal/display/units"
@@ -21,6 +21,8 @@ type LeakTest struct {
 	Failed int64 `json:"failed_hits,omitempty"`
 	// Unsent hits were due in such a trial, and were dropped because the service did not keep up.
 	Unsent int64 `json:"unsent_hits,omitempty"`
+	// RanOut is true if a container was killed in a trial at a higher rate than that of the soak.
+	RanOut bool `json:"ran_out_in_burst,omitempty"`
 	// Untested says why the test has not looked for leaks. It is absent if the test has.
 	Untested string `json:"untested,omitempty"`
 	// UnreadProcesses names the containers whose descriptors, threads and connections could not be counted.
@@ -83,9 +85,8 @@ func (t *LeakTest) Unexplained() (_ Leak, found bool) {
 // NoteEnd records why the test has not ruled a leak out, if the cause is in its trials. isCutShort is true if a further
 // trial was due.
 func (t *LeakTest) NoteEnd(tested []Trial, isCutShort bool) {
-	hasPassed := slices.ContainsFunc(tested, func(t Trial) bool { return t.Verdict.Judgement == Pass })
 	switch {
-	case len(tested) > 0 && !hasPassed:
+	case len(tested) > 0 && tested[len(tested)-1].Verdict.Judgement != Pass:
 		t.Untested = "the leak test failed: " + tested[len(tested)-1].Verdict.Why
 	case isCutShort:
 		t.Untested = "the run ended before the leak test did. A larger --max-time may help"
@@ -95,18 +96,17 @@ func (t *LeakTest) NoteEnd(tested []Trial, isCutShort bool) {
 // Doubt returns why a test that has found no leak can't rule one out, or "" if it can. The test may be nil.
 func (t *LeakTest) Doubt() string {
 	l, isOpen := t.Unexplained()
-	switch {
-	case isOpen && t.Untested != "":
-		return l.String() + ", and " + t.Untested
-	case isOpen && l.UnreadHeap != "":
-		cause, remedy := l.UnreadHeap.Explain()
-		return l.String() + ". That may be garbage, but the heap could not be read, because " + cause + ". " + remedy
-	case isOpen:
-		return l.String() + ", and the leak test could not tell whether that stops"
-	case t != nil && t.Untested != "":
+	if !isOpen && t != nil && t.Untested != "" {
 		return "leaks were not tested, because " + t.Untested
+	} else if !isOpen {
+		return ""
 	}
-	return ""
+	doubt := l.String() + ", and " + cmp.Or(t.Untested, "the leak test could not tell whether that stops")
+	if l.UnreadHeap != "" {
+		cause, remedy := l.UnreadHeap.Explain()
+		doubt += ". It may be garbage: the heap could not be read, because " + cause + ". " + remedy
+	}
+	return doubt
 }
 
 // RunsOutSoon reports whether the growth would use up its room within an hour.

@@ -1,6 +1,7 @@
 package trial
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -68,8 +69,10 @@ func (g leakJudge) growthOf(run podRun, container string, c course, kind LeakKin
 	rules := leakRules[kind]
 	if o := run[0].Observation; kind.IsMemory() && !run.isLeakTest() && len(c.at) > leastReadings {
 		i := slices.IndexFunc(o.Containers, func(c ContainerUse) bool { return c.Container == container })
-		t, known := g.trendInSoak(run[0].Step, o, i, kind).overHits(g.hitsPerHour(run), rules.leastRise)
-		return growth{trend: t}, known
+		if m := g.trendInSoak(run[0].Step, o, i, kind); m.Level > 0 { // a load that is never constant has no such trend
+			hitsPerHour := cmp.Or(m.throughput(o)*g.hitsPerHour(run)/g.soakRate(), g.hitsPerHour(run))
+			return growth{trend: m.overHits(hitsPerHour, rules.leastRise)}, true
+		}
 	}
 	whole, known := c.trend(rules.leastRise)
 	if !known || !kind.IsMemory() {

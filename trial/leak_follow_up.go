@@ -130,9 +130,10 @@ func (g leakJudge) nextOfExperiment(run podRun, lasts float64) (Step, bool) {
 	switch {
 	case left > 0 && len(burst) > 0:
 		return g.onSamePods(run, 1, left, question+"The usual rate, until the entries of a cache have expired"), true
-	case left > 2*leakTrial:
-		return g.onSamePods(run, 1, leakTrial, question+"The leak test goes on until a cache would be full"), true
 	case left > 0:
+		if left > 2*leakTrial {
+			left = leakTrial
+		}
 		return g.onSamePods(run, 1, left, question+"The leak test goes on until a cache would be full"), true
 	}
 	speedup := 1.0
@@ -326,10 +327,12 @@ func (j *judging) leakTestVerdict() Verdict {
 	}
 	hits, took := podRun{{Step: j.step, Observation: j.o}}.load()
 	v := Verdict{Judgement: Pass, Why: fmt.Sprintf("it answered %.0f requests in %s", hits, units.Time(took))}
-	if failed := j.o.Load.unanswered(); failed > 0 {
+	failed := j.o.Load.unanswered()
+	if failed > 0 {
 		v.Why += fmt.Sprintf(", and %d failed", failed)
 	}
-	if hits == 0 {
+	isUsualRate := j.step.Rate <= j.goal.soakRate() // a higher rate falls in the next trial
+	if hits == 0 || (float64(failed) > hits && isUsualRate) {
 		v.Judgement = Inconclusive
 	}
 	return v

@@ -109,6 +109,7 @@ func (t *LeakTest) countHits(g Goal, runs []podRun) {
 			t.Speedup = hits / took.Hours() / g.hitsPerHour(run)
 		}
 		for _, trial := range run {
+			t.RanOut = t.RanOut || (g.isFaster(trial.Step) && len(trial.Observation.Kills) > 0)
 			if load := trial.Observation.Load; run.isLeakTest() && load != nil {
 				t.Failed += load.unanswered()
 				t.Unsent += load.Outcomes["dropped"] + load.Outcomes["late"]
@@ -259,13 +260,16 @@ func (g leakJudge) watchOne(run, before podRun, container string, kind LeakKind)
 		w.Smallest = max(w.Smallest, 2*w.PerHour)
 	}
 	w.Reused = w.growth.isReused && w.PerHour < w.Smallest
-	w.isSuspect = isSuspect(w.PerHit, noise, least) || (kind.IsMemory() && w.hasJumped(leakRules[kind].leastRise))
+	hasJumped := kind.IsMemory() && w.hasJumped(leakRules[kind].leastRise)
+	w.isSuspect = isSuspect(w.PerHit, noise, least) || hasJumped
 	beyond := w.After - max(*cmp.Or(w.Before, new(0.0)), 0)
 	isHiddenByRate := w.PerHour < w.Smallest && len(g.burst(run)) == len(run)
 	w.followsTime = (kind == HeapLeak || kind == MemoryLeak) && isHiddenByRate &&
 		beyond > noise/2 && beyond*w.hits/w.took.Hours() >= max(LeastLeak, least*hitsPerHour)
-	// Garbage may explain steady growth beside an unread heap, so that growth is no leak, but stays an open question.
-	if w.PerHour >= w.Smallest || (w.UnreadHeap != "" && w.Steady && w.PerHit >= max(leastSteady, noise)) {
+	// Garbage may explain steady growth beside an unread heap, and a cache may explain a step. Neither is flat.
+	mayBeGarbage := w.UnreadHeap != "" && w.Steady && w.PerHit >= max(leastSteady, noise)
+	mayBeStep := hasJumped && run.isLeakTest() && !w.growth.isRepeated && w.PerHit == w.After
+	if w.PerHour >= w.Smallest || mayBeGarbage || mayBeStep {
 		w.Trend = Unclear
 	} else if w.Steady && w.PerHit < w.After && w.After > 2*max(least, w.growth.noise) {
 		w.Trend = Slow

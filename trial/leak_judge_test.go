@@ -266,7 +266,7 @@ func TestALeakTestThatIsCutShortRulesNoLeakOut(t *testing.T) {
 }
 
 // Whatever the shape of the growth, its noise and the rate that the service answers, memory that has doubled and is
-// still rising is never called flat, unless the result says that it could not have seen growth that slow.
+// still rising is never called flat.
 func TestMemoryThatKeepsRisingIsNeverFlat(t *testing.T) {
 	for seed := range uint64(100) {
 		r := rand.New(rand.NewPCG(seed, 7))
@@ -290,8 +290,7 @@ func TestMemoryThatKeepsRisingIsNeverFlat(t *testing.T) {
 		runs := podRunsOf(trials)
 		hits, _ := runs[len(runs)-1].load()
 		hasDoubled := shapes[shape](hits) > map[LeakKind]float64{HeapLeak: 8, MemoryLeak: 60}[flat.kind]*mebibyte
-		isVisible := func(l Leak) bool { return l.Kind == flat.kind && perHit*50*3600 > 1.2*l.Smallest }
-		if !found && test.Doubt() == "" && hasDoubled && slices.ContainsFunc(test.Growth, isVisible) {
+		if !found && test.Doubt() == "" && hasDoubled {
 			t.Errorf("seed %d: shape %d of %s with %.0f bytes, noise %.1fMi, period %.0f, after %v: %#v",
 				seed, shape, flat.kind, perHit, flat.noise/mebibyte, period, loadOf(trials), test.Growth[3])
 		}
@@ -409,5 +408,24 @@ func TestAConnectionLeakNamesTheLimitOfItsDatabase(t *testing.T) {
 		if leak, _ := test.Leak(); !strings.HasSuffix(leak.String(), want) {
 			t.Errorf("%s: %s", peer, leak)
 		}
+	}
+}
+
+func TestALeakTestWhoseLastTrialFailsRulesNoLeakOut(t *testing.T) {
+	flat := madeUp{kind: MemoryLeak, holds: leaks(0)}
+	test, trials := testLeaks(flat, flat, 1)
+	test.NoteEnd(append(trials[1:], Trial{Verdict: Verdict{Judgement: Inconclusive, Why: "app was killed"}}), false)
+	if !strings.Contains(test.Doubt(), "app was killed") {
+		t.Errorf("got %+v", test)
+	}
+}
+
+func TestALateStepIsFollowedUp(t *testing.T) {
+	flat := madeUp{kind: MemoryLeak, holds: leaks(0)}
+	stepping := flat
+	stepping.holds = byHits(func(hits float64) float64 { return 60 * mebibyte * math.Floor(hits/35_000) })
+	test, _ := testLeaks(flat, stepping, 1)
+	if _, found := test.Leak(); !found && test.Doubt() == "" {
+		t.Errorf("got %+v", test)
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/plimsoll/plimsoll/internal/lists"
 )
 
 // This file finds the place of a leak from the inventories of both versions, and words it.
@@ -88,9 +90,9 @@ var databases = map[string]struct {
 // database returns the name and the default limit of the database to which most of the leaked connections go. The
 // limit is 0 for any other leak.
 func (l Leak) database() (name string, connections float64) {
-	if place := l.place(); l.Kind == ConnectionLeak {
-		known := databases[place[strings.LastIndex(place, ":")+1:]]
-		return known.name, known.connections
+	if peer := l.largestPlace(); l.Kind == ConnectionLeak {
+		_, port, _ := strings.CutLast(peer, ":")
+		return databases[port].name, databases[port].connections
 	}
 	return "", 0
 }
@@ -141,26 +143,29 @@ func (l Leak) Where() string {
 	return "Plimsoll can't see the place. " + step + "."
 }
 
-// place returns a clause that names the place, or "" if no place explains half of the growth. A wrong place is worse
-// than none.
+// place returns a clause that names the place, or "" if no place explains half of the growth.
 func (l Leak) place() string {
-	if l.Kind.IsMemory() && l.Language == Java {
+	switch name := l.largestPlace(); {
+	case l.Kind.IsMemory() && l.Language == Java:
 		return l.classes()
+	case name == "":
+		return ""
+	case l.Kind.IsMemory():
+		return "Most of it is allocated in " + name
+	default:
+		return "Most of them are " + name
 	}
+}
+
+// largestPlace returns the name of the place whose group has half of the growth, or "". A wrong place is worse than
+// none.
+func (l Leak) largestPlace() string {
 	groups := map[string]float64{}
 	for _, p := range l.Places {
 		groups[cmp.Or(p.Group, p.Name)] += p.Amount
 	}
-	for _, p := range l.Places {
-		switch {
-		case groups[cmp.Or(p.Group, p.Name)] < l.PerHit/2:
-		case l.Kind.IsMemory():
-			return "Most of it is allocated in " + p.Name
-		default:
-			return "Most of them are " + p.Name
-		}
-	}
-	return ""
+	found, _ := lists.Find(l.Places, func(p LeakPlace) bool { return groups[cmp.Or(p.Group, p.Name)] >= l.PerHit/2 })
+	return found.Name
 }
 
 // classOfJDK matches the arrays of primitive types, and the classes that come with Java.

@@ -152,14 +152,17 @@ func (g Goal) trendInSoak(step Step, o Observation, i int, kind LeakKind) memory
 }
 
 // overHits returns the trend for each hit. A rise by less than leastRise in the later half is noise.
-func (m memoryTrend) overHits(hitsPerHour, leastRise float64) (_ trend, known bool) {
-	if m.Level == 0 {
-		return trend{}, false
-	}
+func (m memoryTrend) overHits(hitsPerHour, leastRise float64) trend {
 	least := 2 * leastRise / m.span()
 	t := trend{slope: m.PerHour / hitsPerHour, noise: max(m.noise, least) / hitsPerHour}
 	t.steady = m.Steady && m.PerHour > least/2
-	return t, true
+	return t
+}
+
+// throughput returns the hits that all replicas have answered in a second while the memory was read.
+func (m memoryTrend) throughput(o Observation) float64 {
+	answered := o.overHours(-1, func(s Second) *float64 { return &s.Throughput })
+	return lists.Mean(answered.between(m.at[0], m.at[len(m.at)-1]).values)
 }
 
 // growth puts the trend of the container at that index into the words of a verdict.

@@ -130,7 +130,7 @@ func (g Goal) OutlastsSoak(step Step, o Observation) bool {
 // growthInSoak returns the steady growth of a running soak that is fast enough for a leak.
 func (g Goal) growthInSoak(step Step, o Observation) []watched {
 	all := inOrderOfUrgency(leakJudge{Goal: g}.watch(podRun{{Step: step, Observation: o}}, nil))
-	return slices.DeleteFunc(all, func(w watched) bool { return !w.isFastEnough() })
+	return slices.DeleteFunc(all, func(w watched) bool { return !w.Steady || w.Trend == Flat || w.Trend == Slow })
 }
 
 // Outgrows is true if memory that a step sizes grows steadily, has used half of its headroom, and may get more.

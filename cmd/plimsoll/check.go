@@ -24,7 +24,7 @@ func (a *app) checkCommand() *cobra.Command {
 		Long: `Tests whether a workload holds its load at the requests and limits that it has. It changes none of them.
 
 With deploy/NAME (also sts, ds, rollout) it runs one short load test (a trial) on a copy that gets no live traffic.
-The trial takes about a minute, and longer at low rates. Give --path and --rate for realistic traffic.
+The trial takes about a minute. If memory grows, a leak test follows. Give --path and --rate for realistic traffic.
 The copy uses the workload's real database (docs/safety.md).
 
 A new version gets the same traffic as the base version, and fails only for what it changes (docs/releases.md).

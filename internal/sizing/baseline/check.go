@@ -75,11 +75,13 @@ func isKind[K Kind](g Goal) bool {
 // Conclude gives the verdict of a check. If stopped says why the trials ended early, the check can fail but not pass.
 func Conclude(g Goal, trials []trial.Trial, stopped error) Check {
 	c, doubt := g.assess(trials, stopped)
+	doubt = cmp.Or(doubt, g.Versus.whyNotCompared())
+	// A maintainer may accept a weaker test, so that finding must not hide a test that has measured nothing.
+	isMeasured := doubt == "" || c.hasError()
 	c.Findings = append(c.Findings, g.Versus.Weakened...) // only now, so that a weaker test still runs to its end
 	c.sortFindings()
-	doubt = cmp.Or(doubt, g.Versus.whyNotCompared())
 	switch {
-	case c.hasError():
+	case c.hasError() && isMeasured:
 		c.Judgement = trial.Fail
 		c.Why = c.Findings[0].Text
 	case doubt != "":

@@ -29,7 +29,7 @@ func (g Goal) nextForLeaks(trials []trial.Trial, elapsed time.Duration) (trial.S
 
 // dueLeakTrial returns the next trial of the leak test, or false if none is due. With onlyIfUrgent, the test begins
 // only for growth that would run out soon. That is enough for a check that has failed already, where such a leak may be
-// the cause of the failure. For a first answer, the test begins only for steady growth, which no warm-up explains.
+// the cause of the failure. For a first answer, the test begins only for growth that is not explained.
 func (g Goal) dueLeakTrial(trials []trial.Trial, onlyIfUrgent bool) (trial.Step, bool) {
 	others, tested := SplitOffLeakTest(trials)
 	test := g.JudgeLeaks(trials, g.trialsBefore())
@@ -38,7 +38,7 @@ func (g Goal) dueLeakTrial(trials []trial.Trial, onlyIfUrgent bool) (trial.Step,
 		return trial.Step{}, false
 	}
 	beginsTest := func(l trial.Leak) bool {
-		return l.Steady && (l.RunsOutSoon() || (!onlyIfUrgent && l.Trend == trial.Unclear))
+		return (l.Steady && l.RunsOutSoon()) || (!onlyIfUrgent && l.Trend == trial.Unclear)
 	}
 	isOptional := onlyIfUrgent || isKind[Quick](g)
 	if isOptional && !leaks && len(tested) == 0 && !slices.ContainsFunc(test.Growth, beginsTest) {
@@ -73,7 +73,7 @@ func ranOutOfMemory(t trial.Trial) bool {
 // findLeaks adds the result of the leak test to the check, and returns a doubt if that test has left a leak open. Any
 // other failure than a lack of memory may come from the collections in that test, which production does not have.
 func (c *Check) findLeaks(g Goal, all []trial.Trial) (doubt string) {
-	_, tested := SplitOffLeakTest(all)
+	others, tested := SplitOffLeakTest(all)
 	test := g.JudgeLeaks(all, g.trialsBefore())
 	_, leaks := test.Leak()
 	_, isDue := g.dueLeakTrial(all, false)
@@ -94,7 +94,7 @@ func (c *Check) findLeaks(g Goal, all []trial.Trial) (doubt string) {
 				Trials: l.Trials, Error: l.Trend == trial.Grows, Shared: l.Trend == trial.Slow})
 		}
 	}
-	if settled(all) { // a kill has failed the check, unless the version before was killed too
+	if settled(others) { // a kill has failed the check, unless the version before was killed too
 		return ""
 	}
 	l, isOpen := test.Unexplained()

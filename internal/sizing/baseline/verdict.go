@@ -89,7 +89,11 @@ func (c *Check) addComparison(g Goal, before, trials []trial.Trial, all Comparis
 		return "the baseline has no complete trial of the same scenarios to compare with"
 	}
 	if len(all.Differences) == 0 {
-		c.note("the two versions have not both completed a scenario, so their figures are not compared")
+		const why = "the two versions have not both completed a scenario, so their figures are not compared"
+		if len(old) == 0 && len(before) > 0 && len(judgedAs(trial.Fail, before)) == 0 {
+			return why // the base version works, as far as is known, so the comparison was due
+		}
+		c.note(why)
 		return ""
 	}
 	var smallest []string

@@ -44,7 +44,8 @@ func Weakenings(before, now scenarios.File) []Finding {
 	w.add(old.FailOnChange && !rules.FailOnChange, "check.fail_on_change", "check.fail_on_change is turned off")
 	w.add(rules.AcceptedGrowth > old.AcceptedGrowth, "check.accepted_growth",
 		"check.accepted_growth rises to %v", rules.AcceptedGrowth)
-	isSlower := rules.MaxSpeedup < old.MaxSpeedup || (old.MaxSpeedup == 0 && rules.MaxSpeedup == 1)
+	isSlower := rules.MaxSpeedup < old.MaxSpeedup ||
+		(old.MaxSpeedup == 0 && rules.MaxSpeedup > 0 && rules.MaxSpeedup < trial.MostSpeedup)
 	w.add(isSlower && old.MaxSpeedup != 1, "check.max_speedup", "check.max_speedup allows a slower leak test")
 	return w
 }
@@ -92,6 +93,8 @@ func (w *weakenings) addTraffic(before, now scenarios.Traffic) {
 			w.add(true, key, "request %s is removed, or has another path", old.Name)
 		} else {
 			w.add(share < leastShare*shareOf(before.Hits, isSame), key, "request %s is sent far less often", old.Name)
+			hasBody := slices.ContainsFunc(now.Hits, func(h scenarios.Hit) bool { return isSame(h) && h.Body == old.Body })
+			w.add(!hasBody, key, "request %s has another body", old.Name)
 			w.add(!stays, key, "request %s accepts other replies", old.Name)
 		}
 	}
