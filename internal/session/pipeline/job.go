@@ -15,7 +15,6 @@ import (
 	"github.com/plimsoll/plimsoll/internal/ci"
 	"github.com/plimsoll/plimsoll/internal/fault"
 	"github.com/plimsoll/plimsoll/internal/input"
-	"github.com/plimsoll/plimsoll/internal/production"
 	"github.com/plimsoll/plimsoll/reports"
 )
 
@@ -184,8 +183,11 @@ func (j *Job) weekly(ctx context.Context) (int, error) {
 func isTooEarly(ctx context.Context) bool {
 	verify := exec.CommandContext(ctx, "sh", "-c", "exec "+os.Getenv("VERIFY")+" --output json")
 	printed, _ := verify.Output() // the error is the exit code
-	var batch production.Batch
-	isUnknown := func(v production.Verified) bool { return v.Verdict == production.Unknown }
+	type workload struct{ Verdict string }
+	var batch struct {
+		Workloads []workload
+		Unread    []string
+	}
 	return json.Unmarshal(printed, &batch) == nil && len(batch.Unread) == 0 &&
-		!slices.ContainsFunc(batch.Workloads, isUnknown)
+		!slices.Contains(batch.Workloads, workload{"not_known"})
 }
