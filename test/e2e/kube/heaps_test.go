@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/plimsoll/plimsoll/internal/sizing/runtimes"
 	workload "github.com/plimsoll/plimsoll/internal/workload/kube"
@@ -58,10 +59,12 @@ func TestTheHeapOfALivePodCountsOnce(t *testing.T) {
 		kube.VictimImage, image, "replicas: 2", "replicas: 1", "128Mi", "512Mi",
 		"args: []", fmt.Sprintf("command: [node, --max-old-space-size=128, -e, %q]", program),
 	).Replace(workloadOf("Deployment", ""))+withService)
-	s.write(t, file{Trials: 1, Start: "ample", Tuning: "limits: [memory], bounds: {memory: {min: 64Mi, max: 512Mi}}"})
-	_, printed := s.asEditor(t).tune(t)
+	s.write(t, file{Trials: 1, Start: "ample", For: 5 * time.Second,
+		Tuning: "limits: [memory], bounds: {memory: {min: 64Mi, max: 512Mi}}"})
+	_, printed := s.asEditor(t).tune(t, s.swiftly(t)...) // an editor may run cat
+	t.Logf("it printed:\n%s", printed)
 	trials := s.report(t, printed).Trials
 	if got := trials[0].Observation.Containers[0].InHeap / scenarios.MiB; got < 35 || got > 120 {
-		t.Errorf("%dMi are in the heap\n%s", got, printed)
+		t.Errorf("%dMi are in the heap", got)
 	}
 }
