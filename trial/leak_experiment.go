@@ -109,7 +109,8 @@ func (g leakJudge) growthOf(run podRun, container string, c course, kind LeakKin
 		rules.wasted /= 2
 	}
 	kept := trend{slope: added / hits, noise: max(rules.wasted*pace.slope, rules.leastRise/hits), steady: true}
-	scatter := pace.noise * paceHits / 2 // a trend is that of the later half
+	// A trend is that of the later half, so its noise gives half this scatter. What was added rests on two readings.
+	scatter := pace.noise * paceHits
 	switch {
 	case isReused && pace.slope*hits-added > scatter:
 		whole = kept

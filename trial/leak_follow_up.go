@@ -83,10 +83,11 @@ func (g leakJudge) followUp(runs []podRun, before []Trial) (Step, bool) {
 	awaitsReadings := hasFewHits || slices.ContainsFunc(latest, func(w watched) bool {
 		return !w.known && w.Kind.IsMemory() && (len(w.at) > 0 || len(run) == 1)
 	})
+	isBlurred := slices.ContainsFunc(latest, func(w watched) bool { return w.isBlurred })
 	hasRested := g.isFaster(run[0].Step) && !g.isFaster(run.last().Step)
 	step, goesOn := g.longerBurst(run, lasts)
 	switch {
-	case goesOn && !hasRested && (isOpen || isSuspect || followsTime || awaitsReadings):
+	case goesOn && !hasRested && (isOpen || isSuspect || followsTime || awaitsReadings || isBlurred):
 		return step, true
 	case followsTime && !isOpen && !hasRested:
 		step = g.leakTrialAt(1, run[0])

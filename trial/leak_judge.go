@@ -50,6 +50,8 @@ type watched struct {
 	room float64
 	// isSuspect is true if the growth deserves more hits, although noise may still explain it.
 	isSuspect bool
+	// isBlurred is true if the noise of a burst would hide a slow leak, which more hits lift out of that noise.
+	isBlurred bool
 	// followsTime is true if the growth is too slow for each hit, but would be a leak if it followed the clock.
 	followsTime bool
 }
@@ -262,6 +264,7 @@ func (g leakJudge) watchOne(run, before podRun, container string, kind LeakKind)
 	w.Reused = w.growth.isReused && w.PerHour < w.Smallest
 	hasJumped := kind.IsMemory() && w.hasJumped(leakRules[kind].leastRise)
 	w.isSuspect = isSuspect(w.PerHit, noise, least) || hasJumped
+	w.isBlurred = (kind == HeapLeak || kind == MemoryLeak) && g.isFaster(run[0].Step) && noise > least
 	beyond := w.After - max(*cmp.Or(w.Before, new(0.0)), 0)
 	isHiddenByRate := w.PerHour < w.Smallest && len(g.burst(run)) == len(run)
 	w.followsTime = (kind == HeapLeak || kind == MemoryLeak) && isHiddenByRate &&

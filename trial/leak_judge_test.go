@@ -429,3 +429,15 @@ func TestALateStepIsFollowedUp(t *testing.T) {
 		t.Errorf("got %+v", test)
 	}
 }
+
+func TestABurstGoesOnWhileNoiseWouldHideASlowLeak(t *testing.T) {
+	for seed := range uint64(10) {
+		flat := madeUp{kind: MemoryLeak, holds: leaks(0), noise: 2 * mebibyte}
+		leaking := flat
+		leaking.holds = leaks(200) // 34Mi an hour
+		test, trials := testLeaks(flat, leaking, seed)
+		if _, found := test.Leak(); !found && test.Doubt() == "" {
+			t.Errorf("seed %d: after %v: %+v", seed, loadOf(trials), test.Growth[3].Smallest/mebibyte)
+		}
+	}
+}
