@@ -39,14 +39,21 @@ func (s *Sockets) Lingering() ([]netip.AddrPort, error) {
 	return slices.Compact(peers), err
 }
 
-// outgoingIn returns the outgoing connections whose state has its bit set in states.
+// outgoingIn returns the outgoing connections whose state has its bit set in states. It asks for the listening sockets
+// last, because a server may begin to listen and accept a client while the kernel lists the connections.
 func (s *Sockets) outgoingIn(states uint32) ([]Connection, error) {
-	var all []entry
+	connections, err := socketsIn(states)
+	listeners, listenersErr := socketsIn(1 << listen)
+	return s.outgoing(append(connections, listeners...)), errors.Join(err, listenersErr)
+}
+
+// socketsIn returns the TCP sockets whose state has its bit set in states.
+func socketsIn(states uint32) (all []entry, _ error) {
 	var errs []error
 	for _, family := range []byte{unix.AF_INET, unix.AF_INET6} {
 		request := make([]byte, requestSize)
 		request[0], request[1], request[2] = family, unix.IPPROTO_TCP, 1<<(infoType-1)
-		binary.NativeEndian.PutUint32(request[4:], states|1<<listen)
+		binary.NativeEndian.PutUint32(request[4:], states)
 		dump := nl.NewNetlinkRequest(unix.SOCK_DIAG_BY_FAMILY, unix.NLM_F_DUMP)
 		dump.AddRawData(request)
 		errs = append(errs, dump.ExecuteIter(unix.NETLINK_SOCK_DIAG, unix.SOCK_DIAG_BY_FAMILY, func(message []byte) bool {
@@ -56,7 +63,7 @@ func (s *Sockets) outgoingIn(states uint32) ([]Connection, error) {
 			return true
 		}))
 	}
-	return s.outgoing(all), errors.Join(errs...)
+	return all, errors.Join(errs...)
 }
 
 // entry is a socket.
