@@ -99,7 +99,7 @@ func Conclude(g Goal, trials []trial.Trial, stopped error) Check {
 func (g Goal) assess(trials []trial.Trial, stopped error) (_ Check, doubt string) {
 	c := Check{Findings: []Finding{}, Notes: []string{}, Change: g.changeFacts(trials)}
 	if doubt = g.Kind.assess(g, &c, trials); stopped != nil {
-		doubt = stopped.Error()
+		doubt, c.Filling = stopped.Error(), false // the headline has to fit the cause
 	}
 	if doubt == "" {
 		c.findTooLarge(g, trials)
