@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/plimsoll/plimsoll/internal/lists"
 	"github.com/plimsoll/plimsoll/internal/workload/sim"
 	"github.com/plimsoll/plimsoll/scenarios"
 	"github.com/plimsoll/plimsoll/trial"
@@ -132,7 +133,7 @@ func TestTheDataInTheHeapOfAnUnreadJVMCountsOnce(t *testing.T) {
 func TestALimitHasRoomForTheYoungGenerationOfNodeJS(t *testing.T) {
 	s := newServiceOf(t, "qos: guaranteed, pile_up: {stall: 0s}")
 	s.app.NodeJS, s.app.OldOnly, s.app.Anon, s.app.BesideHeap, s.app.HeapShare = true, true, 40*mi, 100*mi, 0.5
-	// It holds 100Mi beside the heap, and the young generation may take 23Mi. With headroom, both need half of the limit.
+	// It holds 100Mi beside the heap, or 120Mi with headroom. That and a young generation of 28Mi need half the limit.
 	trials, result := s.tune(t, 1)
 	if limit := result.Settings[0].MemoryLimit; limit < 290*mi || limit > 310*mi {
 		t.Errorf("got %v, by the trials %s: %s", limit, purposesOf(trials), result.Evidence[1].LimitReason)
@@ -283,5 +284,18 @@ func TestConfirmedHidesNothing(t *testing.T) {
 				t.Errorf("seed %d: trial %d held %.0fMi of %v", seed, done.Number, held/float64(mi), result.Settings)
 			}
 		}
+	}
+}
+
+func TestAServiceIsAgedAgainUnderASmallerHeap(t *testing.T) {
+	s := newServiceOf(t, "memory_limit: lowest, pile_up: {stall: 0s}")
+	s.app.Anon, s.app.BesideHeap, s.app.HeapShare = 20*mi, 100*mi, 0.25
+	trials, result := s.tune(t, 1)
+	aged := lists.Filter(trials, func(t trial.Trial) bool { return t.Observation.WasAged() })
+	if len(aged) != 2 || !aged[1].Step.Settings.SameLimits(result.Settings) {
+		t.Fatalf("%d soaks were aged, in the trials %s", len(aged), purposesOf(trials))
+	}
+	if warm := result.Evidence[0].Warm; warm.Trial != aged[1].Number {
+		t.Errorf("the CPU request comes from trial %d, want %d", warm.Trial, aged[1].Number)
 	}
 }

@@ -93,8 +93,8 @@ func (w *weakenings) addTraffic(before, now scenarios.Traffic) {
 			w.add(true, key, "request %s is removed, or has another path", old.Name)
 		} else {
 			w.add(share < leastShare*shareOf(before.Hits, isSame), key, "request %s is sent far less often", old.Name)
-			hasBody := slices.ContainsFunc(now.Hits, func(h scenarios.Hit) bool { return isSame(h) && h.Body == old.Body })
-			w.add(!hasBody, key, "request %s has another body", old.Name)
+			hasSameBody := func(h scenarios.Hit) bool { return isSame(h) && h.Body == old.Body }
+			w.add(!slices.ContainsFunc(now.Hits, hasSameBody), key, "request %s has another body", old.Name)
 			w.add(!stays, key, "request %s accepts other replies", old.Name)
 		}
 	}

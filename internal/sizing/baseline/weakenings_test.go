@@ -49,6 +49,7 @@ func TestWeakenings(t *testing.T) {
 		{", {name: b, path: /b}", "", "traffic.hits", "b is removed"},
 		{"path: /a}", "path: /a, weight: 100}", "traffic.hits", "b is sent far less often"},
 		{"path: /b}", "path: /b, expect: {status: [200, 500]}}", "traffic.hits", "b accepts other replies"},
+		{"path: /b}", "path: /b, body: short}", "traffic.hits", "b has another body"},
 		{"timeout: 5s", "timeout: 50s", "traffic.timeout", "rises"},
 		{"slos:", "tuning: {limits: [cpu]}\nslos:", "tuning.limits", "memory of app"},
 		{"fail_on_change: true", "fail_on_change: false", "check.fail_on_change", "turned off"},

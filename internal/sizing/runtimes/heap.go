@@ -135,7 +135,8 @@ func (p Program) nodeHeap() (heap trial.Heap, known bool) {
 		heap = trial.Heap{Source: nodeDefault, Share: 0.59375, Least: 262 * scenarios.MiB, Most: 4288 * scenarios.MiB}
 		known = !slices.Contains(options, Unread)
 	}
-	const semiSpaces = 3                                                               // two halves, and a space of that size for large objects
+	// The young generation has two halves, and a space of that size for large objects.
+	const semiSpaces = 3
 	semiSpace, _ := strconv.ParseUint(last(options, "--max-semi-space-size="), 10, 31) // 0 is not set
 	heap.Young = semiSpaces * scenarios.Bytes(semiSpace) * scenarios.MiB
 	heap.OldOnly = heap.Source != nodeDefault
