@@ -399,6 +399,7 @@ func TestTheWeeklyJobRunsEachCommandWhateverTheOneBeforeHasFound(t *testing.T) {
 		printed := `echo '{"workloads": [{"verdict": "` + c.verdict + `"}]}'`
 		ending := `|| { [ "$1" != ` + c.failing + ` ] || { ` + printed + `; exit 3; }; exit 0; }`
 		program := strings.Replace(recordingProgram, "|| exit 0", ending, 1)
+		program = strings.Replace(program, `echo "called:`, `echo >&2 "called:`, 1) // the job reads the JSON of verify
 		if err := os.WriteFile(r.Program, []byte(program), 0o755); err != nil {
 			t.Fatal(err)
 		}
