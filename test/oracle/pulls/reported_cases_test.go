@@ -3,7 +3,7 @@ package pulls
 import "github.com/plimsoll/plimsoll/trial"
 
 // unseenCases follow public bug reports that were chosen after the judge of leaks was written, so do not fit them to
-// its results. services/README.md has the reports.
+// its results. Only dotnet-root-transient has led to a rule. services/README.md has the reports.
 var unseenCases = []pullRequest{
 	{name: "php-timer-cycle", kind: harmless, after: version{release: "view-report"}},
 	{name: "python-page-cache", kind: harmless, after: version{release: "page-cache"}},
