@@ -92,7 +92,7 @@ func noLeakLine(r Run, test *trial.LeakTest) string {
 		all = append(all, "Its memory grew at first, but later requests reused that memory, as with a cache.")
 	}
 	if test.RanOut {
-		all = append(all, "A burst was too fast for it, and it was killed. The test was repeated more slowly.")
+		all = append(all, "A container was killed at a higher rate, so the leak test was repeated more slowly.")
 	}
 	ofKind := map[trial.LeakKind]trial.Leak{}
 	for _, l := range test.Growth {

@@ -102,9 +102,9 @@ func (t *LeakTest) Doubt() string {
 		return ""
 	}
 	doubt := l.String() + ", and " + cmp.Or(t.Untested, "the leak test could not tell whether that stops")
-	if l.UnreadHeap != "" {
+	if l.UnreadHeap != "" && t.Untested == "" { // a test that was cut short may not have tried to read the heap
 		cause, remedy := l.UnreadHeap.Explain()
-		doubt += ". It may be garbage: the heap could not be read, because " + cause + ". " + remedy
+		doubt += ". The growth may be garbage: the heap could not be read, because " + cause + ". " + remedy
 	}
 	return doubt
 }

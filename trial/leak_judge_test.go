@@ -336,6 +336,9 @@ func TestMemoryIsJudgedInPlaceOfAHeapWithoutReadings(t *testing.T) {
 	if test, _ = testLeaks(flat, leaking, 1); !strings.Contains(test.Doubt(), "the heap could not be read") {
 		t.Errorf("slow growth: got %+v", test)
 	}
+	if test.NoteEnd(nil, true); strings.Contains(test.Doubt(), "the heap could not be read") {
+		t.Errorf("a test that was cut short blames the heap: %s", test.Doubt())
+	}
 	test, _ = testLeaks(flat, flat, 1)
 	if l := test.Growth[len(test.Growth)-1]; test.Doubt() != "" || l.UnreadHeap == "" || l.Smallest < leastBesideGarbage {
 		t.Errorf("no leak: got %+v", test)
