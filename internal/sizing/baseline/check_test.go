@@ -409,3 +409,15 @@ func TestATrialWithoutCountersHidesNoUsage(t *testing.T) {
 		t.Errorf("%v cores, although none are known", cores)
 	}
 }
+
+// A label accepts only the exit code 1.
+func TestAWeakerTestThatMeasuredNothingIsInconclusive(t *testing.T) {
+	g := checkGoal()
+	g.Versus.Weakened = []Finding{{Rule: WeakerTest, Error: true, Text: "the rate falls"}}
+	if check := Conclude(g, nil, nil); check.Judgement != trial.Inconclusive {
+		t.Errorf("without a trial: %s: %s", check.Judgement, check.Why)
+	}
+	if _, check := ran(t, g, comparableTrial(1, "ramp", 1, 10)); check.Judgement != trial.Fail {
+		t.Errorf("with trials: %s: %s", check.Judgement, check.Why)
+	}
+}

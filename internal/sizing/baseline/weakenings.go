@@ -46,7 +46,7 @@ func Weakenings(before, now scenarios.File) []Finding {
 		"check.accepted_growth rises to %v", rules.AcceptedGrowth)
 	isSlower := rules.MaxSpeedup < old.MaxSpeedup ||
 		(old.MaxSpeedup == 0 && rules.MaxSpeedup > 0 && rules.MaxSpeedup < trial.MostSpeedup)
-	w.add(isSlower && old.MaxSpeedup != 1, "check.max_speedup", "check.max_speedup allows a slower leak test")
+	w.add(isSlower && old.MaxSpeedup != 1, "check.max_speedup", "check.max_speedup may slow the leak test down")
 	return w
 }
 

@@ -54,7 +54,7 @@ func TestWeakenings(t *testing.T) {
 		{"slos:", "tuning: {limits: [cpu]}\nslos:", "tuning.limits", "memory of app"},
 		{"fail_on_change: true", "fail_on_change: false", "check.fail_on_change", "turned off"},
 		{"10Mi", "1Gi", "check.accepted_growth", "1Gi"},
-		{"max_speedup: 10", "max_speedup: 1", "check.max_speedup", "slower"},
+		{"max_speedup: 10", "max_speedup: 1", "check.max_speedup", "slow the leak test down"},
 	} {
 		got := Weakenings(fileOf(t, strongFile), fileOf(t, strings.Replace(strongFile, c.from, c.to, 1)))
 		keys := strings.Join(lists.Map(got, func(f Finding) string { return f.Key }), " ")
